@@ -23,6 +23,9 @@ import { property as logIdentity } from './log/log-identity.property.ts'
 import { property as logProducers } from './log/log-producers.property.ts'
 import { property as brokerLifecycle } from './membership/broker-lifecycle.property.ts'
 import { property as metadataRecords } from './metadata/metadata-records.property.ts'
+import { property as expirations } from './node/expirations.property.ts'
+import { property as handlerPermissions } from './node/handler-permissions.property.ts'
+import { property as settingChanges } from './node/setting-changes.property.ts'
 import { property as metadataLog } from './quorum/metadata-log.property.ts'
 import { property as metadataRetention } from './quorum/metadata-retention.property.ts'
 import { property as raftSteps } from './quorum/raft-steps.property.ts'
@@ -65,6 +68,9 @@ export const properties: readonly Property[] = [
   logProducers,
   brokerLifecycle,
   metadataRecords,
+  expirations,
+  handlerPermissions,
+  settingChanges,
   metadataLog,
   metadataRetention,
   raftSteps,

@@ -45,7 +45,7 @@ interface MutableEntry {
 }
 
 /** How long a batch may be retried after its append: well above Java's and librdkafka's delivery timeouts of 2 and 5 minutes. */
-const RETRY_WINDOW_MS = 900_000
+export const RETRY_WINDOW_MS = 900_000
 
 const append: SequenceVerdict = { kind: 'append' }
 const outOfOrder: SequenceVerdict = { kind: 'refused', error: 'OUT_OF_ORDER_SEQUENCE_NUMBER' }

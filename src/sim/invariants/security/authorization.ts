@@ -1,4 +1,4 @@
-import { apis } from '../../../protocol/apis.ts'
+import { type Api, apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { FetchRequest, FetchResponse } from '../../../protocol/messages/01-fetch.ts'
 import { ZERO_UUID } from '../../../protocol/uuid.ts'
@@ -8,7 +8,7 @@ import type { Model } from '../../model/model.ts'
 import { isAllowed, type Permission } from '../../model/security/permissions.ts'
 import { guarantee } from '../invariant.ts'
 import { hasCode } from '../responses/codes.ts'
-import { type Need, neededPermissions } from './needed-permissions.ts'
+import { type Need, neededPermissions, type Seen } from './needed-permissions.ts'
 
 const deniedTypes: ReadonlyMap<unknown, string> = new Map([
   [errorCode.TOPIC_AUTHORIZATION_FAILED, 'Topic'],
@@ -38,43 +38,76 @@ export const aclsAreEnforced = guarantee<FetchSessions>('S41 ACLs are enforced',
     const { request, body, session } = fact
     if (session === undefined || !fact.isFromClient) return undefined
     const node = model.node(fact.node)
-    const denials = denialsIn(body)
-    const problem = (about: string, why: string, verb = about) => ({
+    const problem = ({ about, verb, why }: WrongDecision) => ({
       about,
       message: `${node.name} ${verb} the ${request.api.name} request of ${session.user} (${request.clientId}), ${why}`,
     })
-    if (!isTenant(request.clientId)) return denials.length === 0 || problem('denied', 'who may do everything')
+    if (!isTenant(request.clientId))
+      return denialsIn(body).length === 0 || problem({ about: 'denied', verb: 'denied', why: 'who may do everything' })
     const rule = neededPermissions.get(request.api)!
     const asked = request.api === apis.fetch ? checkedFetch(fetchSessions, fact) : request.body
-    const has = (...codes: readonly number[]) => hasCode(body, ...codes)
-    if (asked === undefined || has(...UNCHECKED) || (rule.isForwarded && hasCode(body, ...UNDECIDED))) return undefined
+    if (asked === undefined || !isDecided(request.api, body)) return undefined
     const states = rule.isForwarded ? [...fact.states, ...fact.statesOfControllers()] : fact.states
     const sender = { user: session.user, tenant: request.clientId! }
-    const mayBe = (need: Need, isHeld: boolean) =>
-      states.some((state) => need.some((each) => isAllowed(state, node.options.settings, sender, each)) === isHeld)
-    const createsTopics = node.isEnabled('auto.create.topics.enable')
-    const given = { version: request.version, has, topicNames: model.topicNames, createsTopics }
-    const needs = rule.needs?.(asked as never, given) ?? []
-    const lacked = denials.length === 0 && needs.find((need) => !mayBe(need, true))
-    if (lacked) return problem('served', `although the ACLs do not allow ${describeNeed(lacked)}`)
-    const missing = needs.filter((need) => mayBe(need, false)).map((need) => need.about ?? need[0]!)
-    for (const { type, name, part } of denials) {
-      if (!missing.some((each) => each.type === type && (type !== 'Topic' || (name ?? each.name) === each.name)))
-        return problem('denied', `although the ACLs allow what it needs on ${type} ${name ?? ''}`.trim())
-      const known = contentsOf(asked).map(([, value]) => value)
-      const visible = missing.filter((each) => mayBe([{ ...each, operation: 'Describe' }], true))
-      const leak = contentsOf(part).find(
-        ([, value]) => !known.includes(value) && !visible.some((each) => each.name === value),
-      )
-      if (leak) return problem('leak', `but revealed the ${leak[0]}`, 'denied')
-    }
-    const seen = { ...given, existing: (type: Permission['type']) => existingAt(model, fact, type) }
-    const [shown, isHeld] = rule.shows?.(body as never, seen, asked as never).find((claim) => !mayBe(...claim)) ?? []
-    return (
-      !shown || problem('leak', `as if the ACLs ${isHeld ? 'allowed' : 'denied'} ${describeNeed(shown)}`, 'answered')
-    )
+    const wrong = wrongDecisionIn({ api: request.api, version: request.version, body: asked }, body, {
+      mayBe: (need, isHeld) =>
+        states.some((state) => need.some((each) => isAllowed(state, node.options.settings, sender, each)) === isHeld),
+      topicNames: model.topicNames,
+      createsTopics: node.isEnabled('auto.create.topics.enable'),
+      existing: (type) => existingAt(model, fact, type),
+    })
+    return wrong === undefined || problem(wrong)
   },
 })
+
+/** Completes "The node VERB the request, WHY". */
+interface WrongDecision {
+  readonly about: 'served' | 'denied' | 'leak'
+  readonly verb: string
+  readonly why: string
+}
+
+interface Known extends Omit<Seen, 'version' | 'has'> {
+  /** Whether the sender may have had the permission when the node decided, or may have lacked it. */
+  mayBe(need: Need, isHeld: boolean): boolean
+}
+
+/** Whether a node has looked at the ACLs before it gave this response. */
+export function isDecided(api: Api, response: unknown): boolean {
+  return !hasCode(response, ...UNCHECKED, ...(neededPermissions.get(api)!.isForwarded ? UNDECIDED : []))
+}
+
+/** Compares a decided response with the permissions of its sender. */
+export function wrongDecisionIn(
+  { api, version, body: asked }: { readonly api: Api; readonly version: number; readonly body: unknown },
+  response: unknown,
+  { mayBe, ...known }: Known,
+): WrongDecision | undefined {
+  const rule = neededPermissions.get(api)!
+  const denials = denialsIn(response)
+  const seen = { version, has: (...codes: readonly number[]) => hasCode(response, ...codes), ...known }
+  const needs = rule.needs?.(asked as never, seen) ?? []
+  const lacked = denials.length === 0 && needs.find((need) => !mayBe(need, true))
+  if (lacked) return { about: 'served', verb: 'served', why: `although the ACLs do not allow ${describeNeed(lacked)}` }
+  const missing = needs.filter((need) => mayBe(need, false)).map((need) => need.about ?? need[0]!)
+  for (const { type, name, part } of denials) {
+    if (!missing.some((each) => each.type === type && (type !== 'Topic' || (name ?? each.name) === each.name))) {
+      const why = `although the ACLs allow what it needs on ${type} ${name ?? ''}`.trim()
+      return { about: 'denied', verb: 'denied', why }
+    }
+    const sent = contentsOf(asked).map(([, value]) => value)
+    const visible = missing.filter((each) => mayBe([{ ...each, operation: 'Describe' }], true))
+    const leak = contentsOf(part).find(
+      ([, value]) => !sent.includes(value) && !visible.some((each) => each.name === value),
+    )
+    if (leak) return { about: 'leak', verb: 'denied', why: `but revealed the ${leak[0]}` }
+  }
+  const claims = rule.shows?.(response as never, seen, asked as never) ?? []
+  const [shown, isHeld] = claims.find((claim) => !mayBe(...claim)) ?? []
+  if (shown === undefined) return undefined
+  const why = `as if the ACLs ${isHeld ? 'allowed' : 'denied'} ${describeNeed(shown)}`
+  return { about: 'leak', verb: 'answered', why }
+}
 
 /** The topics, groups or transactional ids that the node has had since the request was sent. */
 function existingAt(model: Model, { node, request: { atUs }, imageEnd }: FactOf<'Served'>, type: Permission['type']) {

@@ -23,7 +23,7 @@ export interface Circumstances {
   readonly createsTopics: boolean
 }
 
-interface Seen extends Circumstances {
+export interface Seen extends Circumstances {
   /** The resources that the node has had for the whole time of the request, so that a list must have them. */
   existing(type: Exclude<Permission['type'], 'Cluster'>): readonly string[]
 }
