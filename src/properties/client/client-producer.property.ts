@@ -126,8 +126,10 @@ export const property = stateful({
     seed: fc.nat(99),
   }),
   describe: (setup) => [
-    `A producer writes to the topic a on the brokers 1 and 2. Its sequences begin at ${setup.firstSequence}, in epoch ${setup.firstEpoch}.`,
-    `Settings: acks=${setup.acks}, ${batchingInWords(setup)}, buffer.memory=${setup.bufferBytes}${setup.failsInOrder ? '; a record fails if an earlier one has failed' : ''}`,
+    `A producer writes to the topic a on the brokers 1 and 2. Its sequences begin at ${setup.hasDefaults ? 0 : setup.firstSequence}, in epoch ${setup.firstEpoch}.`,
+    setup.hasDefaults
+      ? `Settings: the defaults, and delivery.timeout.ms=${setup.deliveryTimeoutMs}`
+      : `Settings: acks=${setup.acks}, ${batchingInWords(setup)}, buffer.memory=${setup.bufferBytes}${setup.failsInOrder ? '; a record fails if an earlier one has failed' : ''}`,
   ],
   start: (setup, context) => new System(setup, context),
   commands: {

@@ -40,6 +40,8 @@ export class Narrator extends Timeline {
     super.add(who, given, type)
     const { context, shows = isNotable } = this.#telling
     const line = typeof given === 'string' ? { what: given } : given
+    // The file that reserves disk space has no content, so its fate explains nothing.
+    if (line.what.includes('.samsa-reserve')) return
     const subject = who === 'metadata' ? 'the metadata changes:' : (line.who ?? who)
     if (line.kind === 'judged' || shows(line, type)) context.note(this.#members.replaceIn(`${subject} ${line.what}`))
   }

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { apis } from '../../protocol/apis.ts'
-import { errorCode } from '../../protocol/errors.ts'
+import { errorCode, errorName } from '../../protocol/errors.ts'
 import { compact, partitionCommands, waiting } from '../coordinator/partition-commands.ts'
 import { ensure } from '../harness/property.ts'
 import { type Commands, type Step, scaled, stateful } from '../harness/stateful.ts'
@@ -190,7 +190,11 @@ export const property = stateful({
     broker.pass(SILENCE_MS)
     broker.request(apis.listTransactions, { stateFilters: [], producerIdFilters: [] }, {}, (listed) => {
       const left = listed.transactionStates.map((one) => `${one.transactionalId} is still ${one.transactionState}`)
-      ensure(listed.errorCode === errorCode.NONE && left.length === 0, `the coordinator does not finish: ${left}`)
+      ensure(
+        listed.errorCode === errorCode.NONE && left.length === 0,
+        left.join(', ') || `ListTransactions fails with ${errorName(listed.errorCode)}`,
+        'without faults, the coordinator completes every transaction and then expires its id',
+      )
     })
     ensure(broker.requests.pending.size + expiries.size === 0, 'a request has no response')
     ensure(broker.clock.nextUs === Infinity, 'a timer runs, although there is no transactional id')

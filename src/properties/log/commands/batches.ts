@@ -57,7 +57,10 @@ export function drawBatch(step: Step, sender: Sender, nowMs: number): { bytes: U
   )
   const age = ageMs > nowMs ? ', without a timestamp' : `, ${Math.abs(ageMs)} ms ${ageMs > 0 ? 'old' : 'in the future'}`
   const { producerId, producerEpoch, baseSequence, isTransactional } = sender
-  const from = producerId < 0 ? '' : ` from producer ${producerId} (epoch ${producerEpoch}, sequence ${baseSequence})`
+  const from =
+    producerId < 0
+      ? ''
+      : ` from producer ${producerId} (epoch ${producerEpoch}, ${baseSequence < 0 ? 'without a sequence, as a coordinator writes it' : `sequence ${baseSequence}`})`
   return {
     bytes: codec === 'none' ? plain : compressBatch(plain, simCodecs, codec),
     text: `a ${isTransactional ? 'transactional ' : ''}batch${from}: ${counted(records.length, 'record')}, keyed ${listed(keys)}${ageMs === 0 ? '' : age}`,
