@@ -68,6 +68,7 @@ export const features: Features = {
     'unit/testing/live/assert-under-faults: writes each order once',
     'unit/testing/live/assert-under-faults: is not idempotent is found',
   ],
+  '--extension': ['unit/extension/simulate: sees each acknowledgement', 'cli/extension: a violated invariant'],
   'property suites': ['chaos/correct-broker: violates no invariant', 'docs/readme-suites: catches'],
   'services in any language': ['cli/service: a correct service passes', 'README: -- python3'],
   '--dependency': ['cli/service-edges: the traits "correct"', 'cli/service-edges: the traits "no-key"'],
