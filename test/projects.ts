@@ -55,7 +55,8 @@ const PROJECTS = [
 ]
 
 const workers = {
-  setupFiles: ['test/setup.ts'],
+  // `npm run test:long suite` names a folder for its measurements.
+  setupFiles: ['test/setup.ts', ...(process.env['SAMSA_MEASURED_FOLDER'] ? ['tools/measure/suite/file-setup.ts'] : [])],
   // Simulations create many short-lived objects.
   execArgv: ['--min-semi-space-size=32', '--max-semi-space-size=64'],
   // Node parses these certificates at every start, which takes 60 ms, and the tests start hundreds of processes.
