@@ -2,6 +2,9 @@
 
 import { dirname } from 'node:path'
 import { onTestFinished } from 'vitest'
+import { nodeHost } from '../../src/campaign/node-host.ts'
+import { givenSample } from '../../src/project/given-sample.ts'
+import { writeFirstSimulation } from '../../src/testing/simulated/init/first-simulation.ts'
 import { readProject } from '../../src/testing/simulated/init/project.ts'
 import { simulationText } from '../../src/testing/simulated/init/simulation-text.ts'
 import { written } from '../support/applications/one-process.ts'
@@ -11,6 +14,10 @@ export function enterProject(manifest: object | string, files: Readonly<Record<s
   const text = typeof manifest === 'string' ? manifest : JSON.stringify(manifest)
   process.chdir(dirname(written({ 'package.json': text, ...files })))
   onTestFinished(() => process.chdir(before))
+}
+
+export function init(...samples: string[]) {
+  return writeFirstSimulation({ file: 'a.sim.mjs', samples: samples.map(givenSample) }, nodeHost())
 }
 
 export function textOfProject(): string {

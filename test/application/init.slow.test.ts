@@ -1,67 +1,12 @@
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { expect, test } from 'vitest'
-import { nodeHost } from '../../src/campaign/node-host.ts'
-import { givenSample } from '../../src/project/given-sample.ts'
-import { Application } from '../../src/testing/simulated/application.ts'
 import { transpile } from '../../src/testing/simulated/code/compile/typescript.ts'
-import { writeFirstSimulation } from '../../src/testing/simulated/init/first-simulation.ts'
 import { writeTables } from '../../src/testing/simulated/init/prisma.ts'
 import { readProject } from '../../src/testing/simulated/init/project.ts'
 import { pathOfPackage } from '../support/applications/one-process.ts'
 import { withoutPostgres } from '../support/processes/postgres.ts'
-import { enterProject, textOfProject } from './init-project.ts'
-
-const init = (...given: string[]) =>
-  writeFirstSimulation({ file: 'a.sim.mjs', samples: given.map(givenSample) }, nodeHost())
-
-test('a first simulation feeds the topics and the port that the service uses, and is not overwritten', async () => {
-  enterProject(
-    { scripts: { start: 'node dist/run.js' } },
-    {
-      '.env.example': 'INPUT=orders',
-      'src/run.ts': `import { Kafka } from ${pathOfPackage('kafkajs')}
-      require('http').createServer((_, response) => response.end()).listen(process.env.PORT || 4000)
-      const consumer = new Kafka({ brokers: [process.env.KAFKA_BROKER] }).consumer({ groupId: 'g' })
-      consumer.subscribe({ topic: process.env.INPUT }).then(() => consumer.run({ eachMessage() {} }))`,
-    },
-  )
-  expect(await init()).toEqual({
-    findings: expect.arrayContaining(['It reads orders.', 'It listens on port 4000.']),
-    emptySample: 'a.sample.jsonl',
-  })
-  expect(readFileSync('a.sim.mjs', 'utf8')).toContain("inputs: { orders: 'a.sample.jsonl' }")
-  await expect((await Application.open('a.sim.mjs')).definition()).rejects.toThrow(/^NOT TESTED: a.sample.jsonl/)
-  await expect(init()).rejects.toThrow('exists already')
-})
-
-test('a sample goes to the route that accepts it, and the hosts and topics that it leads to are added', async () => {
-  enterProject(
-    {},
-    {
-      'orders.jsonl': '{"value": {"id": "o-{n}"}}',
-      'index.js': `const router = { post() {}, use() {} }
-      router.use('/api'), router.post('/users'), router.post('/orders/:id')
-      const parked = 'orders.dlq'
-      const producer = new (require(${pathOfPackage('kafkajs')}).Kafka)({ brokers: ['localhost:9092'] }).producer()
-      require('http').createServer(async ({ url }, response) => {
-        if (url.startsWith('/api/orders/')) {
-          await fetch('https://bank.example/charges', { method: 'POST', body: url })
-          await producer.connect()
-          await producer.send({ topic: 'charged', messages: [{ value: url }] })
-        }
-        response.writeHead(url.startsWith('/api/') ? 200 : 404).end()
-      }).listen(4000)`,
-    },
-  )
-  expect(await init('orders.jsonl')).not.toHaveProperty('problem')
-  expect(await (await Application.open('a.sim.mjs')).definition()).toMatchObject({
-    inputs: { 'POST service/api/orders/{n}': 'orders.jsonl' },
-    cluster: { topics: { charged: {} } },
-    http: { 'bank.example': expect.any(Function) },
-    compare: { deadLetters: ['orders.dlq'] },
-  })
-})
+import { enterProject, init, textOfProject } from './init-project.ts'
 
 test('an empty table that is named like dead letters becomes one, and no other', async ({ skip }) => {
   skip(...withoutPostgres)
@@ -169,11 +114,6 @@ test('if a service only logs that its consumer has failed, that is shown with th
     { 'a.jsonl': '{"id": "{n}"}', 'index.js': "console.log('Error: no topic'); setInterval(() => {}, 9000)" },
   )
   await expect(init('a.jsonl')).rejects.toThrow(/cannot tell.*Error: no topic/s)
-})
-
-test('a service that cannot start gets its file, and the reason', async () => {
-  enterProject({}, { 'index.js': "console.error('BANK is not set'); process.exit(1)" })
-  expect((await init()).problem).toContain('BANK is not set')
 })
 
 test('the hook for aliases that the start script preloads runs before the service', async () => {

@@ -35,7 +35,9 @@ const times = `${seconds.toFixed(0)} s and ${(cpuSeconds() - cpuSecondsBefore).t
 
 printCostliestFiles()
 if (options.functions) printShares()
-print(`\nThe tests ${hasPassed ? 'passed' : 'FAILED'} in ${times}${options.functions ? ', slowed by the counting' : ''}.`)
+print(
+  `\nThe tests ${hasPassed ? 'passed' : 'FAILED'} in ${times}${options.functions ? ', slowed by the counting' : ''}.`,
+)
 process.exitCode = hasPassed ? 0 : 1
 
 function runTests(): boolean {

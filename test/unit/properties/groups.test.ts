@@ -2,6 +2,7 @@ import { property as classic } from '../../../src/properties/groups/classic-grou
 import { property as offsets } from '../../../src/properties/groups/committed-offsets.property.ts'
 import { property as consumer } from '../../../src/properties/groups/consumer-groups.property.ts'
 import { property as mixed } from '../../../src/properties/groups/mixed-groups.property.ts'
+import { amount } from '../../support/amount.ts'
 import { testProperty } from './in-vitest.ts'
 
 testProperty(classic, [
@@ -20,7 +21,8 @@ testProperty(consumer, [
   'kip-1251-commit-from-before-the-assignment',
   'samsa-returning-member-inherits-a-pattern',
 ])
-testProperty(mixed, ['kafka-19546-downgrade-keeps-a-stale-target'])
+// This mutant takes many rounds, and more time than the rest of the file.
+testProperty(mixed, amount(['kafka-19546-downgrade-keeps-a-stale-target'], []))
 testProperty(offsets, [
   'kip-98-aborted-offsets-take-effect',
   'kip-98-marker-revives-an-older-offset',

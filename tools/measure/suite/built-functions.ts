@@ -39,7 +39,8 @@ export function functionsOf(script: string, code: string): readonly BuiltFunctio
 function commentedParts(script: string, code: string, program: Program): readonly Part[] {
   const comments = [...code.matchAll(/^\/\/ dist\/(.*)\.js$/gm)]
   return program.body.flatMap(declarationsOf).map((node) => ({
-    module: comments.length === 0 ? script.replace(/\.js$/, '') : comments.findLast(({ index }) => index < node.start)?.[1],
+    module:
+      comments.length === 0 ? script.replace(/\.js$/, '') : comments.findLast(({ index }) => index < node.start)?.[1],
     node,
   }))
 }

@@ -35,7 +35,10 @@ export function enteredFunctions(folder: string): ReadonlyMap<string, boolean> {
   for (const { script, spans } of linesOf<EnteredLine>(folder, '.entered').flat()) {
     for (const [start, end] of spans) {
       // V8 lets a method begin at its name, and so before the parser does. Curried functions share their end.
-      const id = byEnd.get(script)?.get(end)?.find((each) => each.start >= start)?.id
+      const id = byEnd
+        .get(script)
+        ?.get(end)
+        ?.find((each) => each.start >= start)?.id
       if (id !== undefined && isEntered.has(id)) isEntered.set(id, true)
     }
   }

@@ -3,6 +3,7 @@
 import { afterAll, describe, expect, test } from 'vitest'
 import { assignments } from '../../src/course/assignments/table.ts'
 import { Checker } from '../../src/course/checker/checker.ts'
+import { randomStage } from '../../src/course/engine/assignment.ts'
 import { lessonNamed } from '../../src/lab/lessons/table.ts'
 import { amount } from '../support/amount.ts'
 import { edges, oddities } from '../support/course/edges.ts'
@@ -39,7 +40,8 @@ describe.each(assignments)('$name', ({ name, stages, contracts }) => {
   const odd = Object.values(oddities[name] ?? {}).map(([part, by]) => changed(first, part, by))
   const right = [...sets.flatMap((set) => set.right), ...odd]
   const ids = stages.map(({ id }) => id)
-  const sample = ['idempotence', 'consumer', 'replication'].includes(name) ? 1 : 0
+  // The random stage and those of `consumer` take seconds, and the others a fraction of one.
+  const sampledIds = name === 'consumer' ? ids.slice(0, 1) : ids.filter((id) => id !== randomStage.id)
   const mistakes = [...sets, { right: [first] as const, wrong: edges[name] ?? {} }].flatMap((set) =>
     Object.entries(set.wrong).map(
       ([what, [stage, part, by, says]]) => [what, stage, changed(set.right[0], part, by), says] as const,
@@ -62,14 +64,14 @@ describe.each(assignments)('$name', ({ name, stages, contracts }) => {
     },
   )
 
-  test.for(amount(ids, ids.slice(0, sample)))('right answers pass %s', async (stage) => {
+  test.for(amount(ids, sampledIds))('right answers pass %s', async (stage) => {
     for (const text of amount(right, right.slice(0, 1))) expect(await problemOf(name, stage, text)).toBeUndefined()
   })
 
   test.for(
     amount(
       mistakes,
-      mistakes.filter(([what], index) => index < sample || SAMPLED.includes(what)),
+      mistakes.filter(([what], index) => index === 0 || SAMPLED.includes(what)),
     ),
   )('an answer that %s fails', async ([, stage, text, says]) => {
     expect(await problemOf(name, stage, text)).toMatch(says)

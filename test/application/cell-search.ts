@@ -1,0 +1,57 @@
+/** A correct service without a written check, and the verdicts at the cells of its variants. */
+
+import { expect } from 'vitest'
+import { nodeHost } from '../../src/campaign/node-host.ts'
+import { countsOf } from '../../src/sim/report/application-counts.ts'
+import { applicationHeadline } from '../../src/sim/report/application-story.ts'
+import { generateApplicationPlan } from '../../src/sim/swarm/application/application-plan.ts'
+import { Application } from '../../src/testing/simulated/application.ts'
+import { rehearse } from '../../src/testing/simulated/rehearse.ts'
+import { pathOfPackage, written } from '../support/applications/one-process.ts'
+
+export const right = `const { Kafka } = require(${pathOfPackage('kafkajs')})
+const kafka = new Kafka({ brokers: ['localhost:9092'], logLevel: 0 })
+const consumer = kafka.consumer({ groupId: 'billing', sessionTimeout: 6000, heartbeatInterval: 2000 })
+const producer = kafka.producer()
+consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || process.exit(1))
+setInterval(() => {}, 60_000)
+const parse = (value) => { try { return JSON.parse(value) } catch { return undefined } }
+async function bill({ message }) {
+  const order = parse(message.value)
+  if (order === undefined) return
+  const headers = { 'Idempotency-Key': order.id }
+  const { ok } = await fetch('https://bank.example/charges', { method: 'POST', headers, body: order.id })
+  if (!ok) throw new Error('refused')
+  const value = JSON.stringify({ order: order.id, id: require('crypto').randomUUID(), at: new Date() })
+  await producer.send({ topic: 'invoices', messages: [{ value }] })
+}
+producer.connect()
+  .then(() => consumer.subscribe({ topic: 'orders', fromBeginning: true }))
+  .then(() => consumer.run({ eachMessage: bill }))`
+
+export async function searched(service: string, sample = '{"key": "o-{n}", "value": {"id": "o-{n}"}}') {
+  const file = written({
+    'app.sim.mjs': `export default {
+      cluster: { brokers: 1, topics: ['invoices'] },
+      http: { 'bank.example': () => new Response() },
+      processes: { billing: { file: 'service.cjs' } },
+      inputs: { orders: 'orders.jsonl' },
+      compare: true,
+      settleMs: 20_000,
+    }`,
+    'service.cjs': service,
+    'orders.jsonl': sample,
+  })
+  const application = await Application.open(file)
+  const profile = await rehearse(application, nodeHost())
+  const cells = profile.search!.cells.map(({ site, fault, error = fault }) => `${site}, ${error}`)
+  return async (cell: string): Promise<string> => {
+    expect(cells).toContain(cell)
+    const { result } = await application.run(
+      generateApplicationPlan(cells.indexOf(cell) + 1, profile, null),
+      nodeHost(),
+    )
+    expect(countsOf(result, 'cell').size).toBe(1)
+    return result.violations.map(applicationHeadline)[0] ?? 'passed'
+  }
+}

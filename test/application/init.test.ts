@@ -1,0 +1,58 @@
+import { readFileSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { Application } from '../../src/testing/simulated/application.ts'
+import { pathOfPackage } from '../support/applications/one-process.ts'
+import { enterProject, init } from './init-project.ts'
+
+test('a first simulation feeds the topics and the port that the service uses, and is not overwritten', async () => {
+  enterProject(
+    { scripts: { start: 'node dist/run.js' } },
+    {
+      '.env.example': 'INPUT=orders',
+      'src/run.ts': `import { Kafka } from ${pathOfPackage('kafkajs')}
+      require('http').createServer((_, response) => response.end()).listen(process.env.PORT || 4000)
+      const consumer = new Kafka({ brokers: [process.env.KAFKA_BROKER] }).consumer({ groupId: 'g' })
+      consumer.subscribe({ topic: process.env.INPUT }).then(() => consumer.run({ eachMessage() {} }))`,
+    },
+  )
+  expect(await init()).toEqual({
+    findings: expect.arrayContaining(['It reads orders.', 'It listens on port 4000.']),
+    emptySample: 'a.sample.jsonl',
+  })
+  expect(readFileSync('a.sim.mjs', 'utf8')).toContain("inputs: { orders: 'a.sample.jsonl' }")
+  await expect((await Application.open('a.sim.mjs')).definition()).rejects.toThrow(/^NOT TESTED: a.sample.jsonl/)
+  await expect(init()).rejects.toThrow('exists already')
+})
+
+test('a sample goes to the route that accepts it, and the hosts and topics that it leads to are added', async () => {
+  enterProject(
+    {},
+    {
+      'orders.jsonl': '{"value": {"id": "o-{n}"}}',
+      'index.js': `const router = { post() {}, use() {} }
+      router.use('/api'), router.post('/users'), router.post('/orders/:id')
+      const parked = 'orders.dlq'
+      const producer = new (require(${pathOfPackage('kafkajs')}).Kafka)({ brokers: ['localhost:9092'] }).producer()
+      require('http').createServer(async ({ url }, response) => {
+        if (url.startsWith('/api/orders/')) {
+          await fetch('https://bank.example/charges', { method: 'POST', body: url })
+          await producer.connect()
+          await producer.send({ topic: 'charged', messages: [{ value: url }] })
+        }
+        response.writeHead(url.startsWith('/api/') ? 200 : 404).end()
+      }).listen(4000)`,
+    },
+  )
+  expect(await init('orders.jsonl')).not.toHaveProperty('problem')
+  expect(await (await Application.open('a.sim.mjs')).definition()).toMatchObject({
+    inputs: { 'POST service/api/orders/{n}': 'orders.jsonl' },
+    cluster: { topics: { charged: {} } },
+    http: { 'bank.example': expect.any(Function) },
+    compare: { deadLetters: ['orders.dlq'] },
+  })
+})
+
+test('a service that cannot start gets its file, and the reason', async () => {
+  enterProject({}, { 'index.js': "console.error('BANK is not set'); process.exit(1)" })
+  expect((await init()).problem).toContain('BANK is not set')
+})
