@@ -42,10 +42,10 @@ test('a failure of the whole cluster has a plan that samsa replay runs', async (
   expect((await run('replay', 'report/plan.json')).stdout).toContain('The saved failure is reproduced exactly.')
 })
 
-test('a time that is too short to try every property is no pass', async () => {
-  const { code, stdout } = await run('properties', '--time', '1ms', '--jobs', '1')
-  expect(stdout).toMatch(/^ordering +UNTRIED .*^INCOMPLETE: The time ended before /ms)
-  expect(code).toBe(1)
+test('each property has a round, however short the time is', async () => {
+  const { code, stdout } = await run('properties', 'voter-admission', 'log-identity', '--time', '1ms', '--jobs', '1')
+  expect(stdout).toMatch(/^PASSED: .* of 2 properties/m)
+  expect(code).toBe(0)
 })
 
 test('Ctrl-C writes the report so far, and is no pass', async ({ skip }) => {

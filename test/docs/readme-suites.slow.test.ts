@@ -1,20 +1,23 @@
-/** Each command in the README's table of property suites catches the bug that stands beside it. */
+/** The README's bugs are caught by the workloads that the guide names. `test/package` checks that `samsa properties` catches them. */
 
-import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { realSimulator } from '../../src/campaign/real-simulator.ts'
 import { mutantNamed } from '../../src/sim/mutants/table.ts'
+import { readmeGuarantees } from '../support/commands/readme-commands.ts'
+import { read } from '../support/source-tree.ts'
 
-const ROW = /^\| \*\*.*samsa chaos --workload ([\w-]+)` *\| `([\w-]+)`/gm
-const rowsOf = (file: string) =>
-  [...readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8').matchAll(ROW)].map((row) => [row[1]!, row[2]!])
+const rows = [...read('docs/testing/simulation.md').text.matchAll(/^\| \*\*.*\| `([\w-]+)` *\| `([\w-]+)`/gm)].map(
+  (row) => [row[1]!, row[2]!],
+)
 
-test('both READMEs have the same three suites', () => {
-  expect(rowsOf('README.md')).toHaveLength(3)
-  expect(rowsOf('README.ko.md')).toEqual(rowsOf('README.md'))
+test('both READMEs and the guide to the simulator name the same three bugs', () => {
+  const guarantees = readmeGuarantees('README.md')
+  expect(guarantees.map(([guarantee]) => guarantee)).toEqual(['ordering', 'durability', 'rebalance'])
+  expect(readmeGuarantees('README.ko.md')).toEqual(guarantees)
+  expect(rows.map(([, mutant]) => mutant)).toEqual(guarantees.map(([, mutant]) => mutant))
 })
 
-test.for(rowsOf('README.md'))('the runs of %s are whole, and so are those of %s', ([workload, mutant]) => {
+test.for(rows)('the runs of %s are whole, and so are those of %s', ([workload, mutant]) => {
   const { plan } = realSimulator()
   const topology = { workloads: [workload!] }
   for (const seed of [1, 2, 3]) {
@@ -23,7 +26,7 @@ test.for(rowsOf('README.md'))('the runs of %s are whole, and so are those of %s'
   }
 })
 
-test.for(rowsOf('README.md'))('the workload %s catches %s', async ([workload, mutant]) => {
+test.for(rows)('the workload %s catches %s', async ([workload, mutant]) => {
   const simulator = realSimulator()
   for (let seed = 1; seed <= 30; seed++) {
     const { violations } = await simulator.run(simulator.plan(seed, mutant!, { workloads: [workload!] }))

@@ -8,6 +8,7 @@ import { join, posix } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { startCluster } from '../../src/cluster/start-cluster.ts'
 import { onlyThorough } from '../support/amount.ts'
+import { readmeGuarantees } from '../support/commands/readme-commands.ts'
 import { consumer } from '../support/course/clients.ts'
 import { bytesBelow, install, installedPackages, newFolder, pack, printed, root } from '../support/processes/packed.ts'
 
@@ -74,6 +75,25 @@ describe('installed into an empty project', () => {
     expect(await printed(process.execPath, [cli, 'course', 'check', 'consumer', '--stage', 'charge'], own)).toContain(
       '2 of 2 points',
     )
+  })
+
+  test('samsa properties checks a part and the whole cluster, although the project has no fast-check', async ({
+    skip,
+  }) => {
+    skip(whyNot !== undefined, whyNot)
+    expect(installedPackages(project)).not.toContain('fast-check')
+    const args = [cli, 'properties', 'log-producers', 'cluster-mixed', '--rounds', '1', '--jobs', '1']
+    expect(await printed(process.execPath, args, project)).toMatch(/^PASSED: .* of 2 properties/m)
+  })
+
+  test.for(readmeGuarantees('README.md'))('samsa properties %s catches %s', async ([guarantee, mutant], { skip }) => {
+    skip(whyNot !== undefined, whyNot)
+    // The search ends at the first catch. The long time is for a busy machine.
+    const args = [cli, 'properties', guarantee, '--mutant', mutant, '--no-shrink', '--time', '5m', '--jobs', '1']
+    await expect(printed(process.execPath, args, project)).rejects.toMatchObject({
+      code: 10,
+      stdout: expect.stringMatching(/^CAUGHT: /m),
+    })
   })
 
   describe.for([

@@ -157,7 +157,7 @@ export function addDemo(program: Command, argv: readonly string[], done: Done): 
   program
     .command('demo')
     .description(
-      'a short tour: a bug in a billing service and a historical bug of Kafka are caught and explained, then the correct broker is tested',
+      'a short tour: check three properties, catch a bug in a billing service and one that Kafka had, and test the correct broker',
     )
     .option('--seeds <n>', 'number of seeds for the correct broker', count, 200)
     .addOption(jobsOption('number of parallel runs'))

@@ -1,6 +1,6 @@
 /**
- * `samsa demo`, which `npm start` runs. It finds the bug of the example service. It then puts a historical bug back into the
- * broker, catches it and explains it, and runs a campaign on the correct broker.
+ * `samsa demo`, which `npm start` runs. It checks three properties, and finds the bug of the example service. It then puts a
+ * historical bug back into the broker, catches it and explains it, and runs a campaign on the correct broker.
  */
 
 import { existsSync } from 'node:fs'
@@ -21,6 +21,7 @@ import { storyLines } from '../../sim/report/story.ts'
 import { ExitCode } from '../exit-codes.ts'
 import type { Outputs } from '../outputs/outputs.ts'
 import { prepareOutputs } from '../outputs/prepare-outputs.ts'
+import { properties } from '../properties/properties.ts'
 import { chaosReport, shrunkFailure } from './chaos-report.ts'
 import { exitCodeOf, print, printPage, printReport, reportFolder, titleOf } from './publish.ts'
 import { campaignReport } from './running/campaign-report.ts'
@@ -32,15 +33,19 @@ export interface DemoOptions {
 
 const FOLDER = 'reports/chaos/demo'
 const EXAMPLE = new URL('../../../examples/payments/payments.sim.ts', import.meta.url)
+/** One each for ordering, durability and rebalances. A whole guarantee takes too long for a tour. */
+const PROPERTIES = ['log-producers', 'log-durability', 'consumer-groups']
 const FIRST_SEED = 1
 const HUNT_SEEDS_MAX = 200
 
 /** Runs the command and returns its exit code. */
 export async function demo(options: DemoOptions, provenance: Provenance): Promise<ExitCode> {
   const outputs = prepareOutputs({}, { defaultReport: FOLDER, reportParts: FAILURE_FILES })
+  const ofProperties = await showProperties(provenance)
+  if (ofProperties !== ExitCode.ok) return ofProperties
   const showsExample = hasExample()
   if (showsExample) await showExample(provenance, outputs)
-  const part = showsExample ? 2 : 1
+  const part = showsExample ? 3 : 2
   // It loses acknowledged records, which needs no explanation, and few seeds are needed to catch it.
   const mutant = directoryNotSynced
   print(`${part}. A historical bug is put back into the broker: ${mutant.name}.`)
@@ -63,8 +68,18 @@ export async function demo(options: DemoOptions, provenance: Provenance): Promis
   for (const line of [...verdictLines(report), sizeLine(report), summaryLine(report), '']) print(line)
   printPage(await write(outputs, FOLDER, hunted, report))
   const samsa = samsaCommand()
-  print(`Next, simulate your own service: ${samsa} chaos --app FILE\nOr start a real broker: ${samsa} up`)
+  print(`Next, check a whole guarantee: ${samsa} properties ordering`)
+  print(`Simulate your own service: ${samsa} chaos --app FILE\nOr start a real broker: ${samsa} up`)
   return outputs.exitCode(hunted.shrunk === undefined ? ExitCode.promiseBroken : ExitCode.ok)
+}
+
+async function showProperties(provenance: Provenance): Promise<ExitCode> {
+  print('1. "samsa properties" runs parts of the broker through random steps, and compares each with a model.')
+  print('Here is one property each for ordering, durability and rebalances.')
+  const options = { seed: FIRST_SEED, rounds: 2, shrink: true, jobs: 1, report: 'reports/properties/demo' }
+  const code = await properties(PROPERTIES, options, provenance)
+  print('')
+  return code
 }
 
 /** The example needs kafkajs, which an installed package does not bring. */
@@ -74,7 +89,7 @@ function hasExample(): boolean {
 }
 
 async function showExample(provenance: Provenance, outputs: Outputs): Promise<void> {
-  print('1. A billing service on kafkajs runs unmodified in the simulator, while it and its brokers fail.')
+  print('2. A billing service on kafkajs runs unmodified in the simulator, while it and its brokers fail.')
   const options = { app: fileURLToPath(EXAMPLE), from: FIRST_SEED, jobs: 1, report: `${FOLDER}-payments` }
   const { report } = await campaignReport(options, null, provenance)
   for (const line of [...(report.shrunk === undefined ? verdictLines(report) : []), '']) print(line)

@@ -17,7 +17,7 @@ export function addProperties(program: Command, argv: readonly string[], done: (
     )
     .option(
       '--time <seconds>',
-      'start no further round after this time (default: 30s, or until each property has had one)',
+      'start no further round after this time, once each property has had one (default: 30s)',
       secondsUpTo(1e6),
     )
     .addOption(

@@ -82,11 +82,9 @@ async function searchWithProgress(run: SearchRun, pool: ExtendedPool, interrupti
       mutant,
       untilFailure: mutant !== null && rounds === undefined,
       pool,
-      // Only a time that the user has given may leave a property untried.
+      // On a busy machine, the time alone could leave a property untried.
       shouldStop: (hasTriedAll) =>
-        interruption.wasAsked ||
-        pool.mistake !== undefined ||
-        (nowMs() >= limitMs && (hasTriedAll || timeMs !== undefined)),
+        interruption.wasAsked || pool.mistake !== undefined || (nowMs() >= limitMs && hasTriedAll),
       onProgress(results) {
         latest = results
         display.update(

@@ -48,7 +48,12 @@ function tableLines(report: PropertiesReport): readonly string[] {
 
 function rowOf(name: string, results: readonly PropertyResult[]): readonly (string | number)[] {
   const { result, cases, states } = summaryOf(results)
-  return [name, result === 'passed' ? result : result.toUpperCase(), cases, states]
+  return [
+    name,
+    result === 'passed' ? result : result.toUpperCase(),
+    cases,
+    results.some((each) => each.states.length > 0) ? states : 'it names none',
+  ]
 }
 
 function unreachedLines(results: readonly PropertyResult[]): readonly string[] {

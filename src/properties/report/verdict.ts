@@ -3,7 +3,7 @@
 import { abridged, counted, grouped } from '../../render/figures.ts'
 import { idleRules } from '../../sim/report/extension-counts.ts'
 import type { Guarantee } from '../harness/property.ts'
-import { extensionGapsOf, isOfMutant, type PropertyResult, unreachedOf, usedIn } from '../runner/result.ts'
+import { extensionGapsOf, isOfMutant, type PropertyResult, usedIn } from '../runner/result.ts'
 import { failedOf, type PropertiesReport } from './properties-report.ts'
 
 export interface Verdict {
@@ -57,7 +57,7 @@ export function verdictLine(report: PropertiesReport): string {
   return `${outcome.toUpperCase()}: ${text}`
 }
 
-/** Why a run without a failure is no pass, each with what to do. */
+/** Why a run without a failure is no pass. */
 function shortfallsOf({ results, choice }: PropertiesReport): readonly string[] {
   const untried = results.filter((result) => !wasTried(result))
   const shortfalls: string[] = []
@@ -69,22 +69,22 @@ function shortfallsOf({ results, choice }: PropertiesReport): readonly string[] 
   for (const result of results)
     for (const clause of extensionGapsOf(result))
       shortfalls.push(`In ${counted(result.cases, 'case')} of ${result.name}, ${clause}.`)
-  if (untried.length > 0) {
-    shortfalls.push(
-      `The time ended before ${untried.length} of ${propertyCount(results.length)} had a case (${namesOf(untried)}). Give more time, or --rounds 1.`,
-    )
-  }
+  if (untried.length > 0)
+    shortfalls.push(`${untried.length} of ${propertyCount(results.length)} had no case (${namesOf(untried)}).`)
   return shortfalls
 }
 
 export function summaryOf(results: readonly PropertyResult[]): Summary {
-  const sum = (count: (result: PropertyResult) => number) => results.reduce((total, each) => total + count(each), 0)
-  const states = sum(({ states }) => states.length)
+  // All properties of the whole cluster name the same states, which count once.
+  const states = results.flatMap(({ name, isOfCluster, states }) =>
+    states.map((state) => ({ key: `${isOfCluster ? '' : name}/${state.name}`, isReached: state.cases > 0 })),
+  )
+  const countOf = (some: typeof states) => grouped(new Set(some.map(({ key }) => key)).size)
   const hasFailed = results.some(({ failure }) => failure !== undefined)
   return {
     result: hasFailed ? 'failed' : results.every(hasChecked) ? 'passed' : 'untried',
-    cases: sum(({ cases }) => cases),
-    states: `${grouped(states - sum((result) => unreachedOf(result).length))} of ${grouped(states)}`,
+    cases: results.reduce((sum, { cases }) => sum + cases, 0),
+    states: `${countOf(states.filter(({ isReached }) => isReached))} of ${countOf(states)}`,
   }
 }
 

@@ -24,6 +24,12 @@ export function readmeCommands(): readonly ReadmeCommand[] {
   return commands.filter(({ line }, index) => commands.findIndex((other) => other.line === line) === index)
 }
 
+/** The rows of a README's table of guarantees, each with the bug that `samsa properties` catches. */
+export function readmeGuarantees(page: string): readonly (readonly [guarantee: string, mutant: string])[] {
+  const rows = readFileSync(new URL(page, root), 'utf8').matchAll(/^\| `(\w+)` +\|[^|]+\| `([\w-]+)` +\|$/gm)
+  return [...rows].map(([, guarantee, mutant]) => [guarantee!, mutant!])
+}
+
 function commandsOf(page: string): readonly ReadmeCommand[] {
   const text = readFileSync(new URL(page, root), 'utf8')
   const shown = page.includes('tutorials') ? [] : (text.match(SELF_CONTAINED) ?? [])

@@ -24,6 +24,11 @@ test('a pass says what was tried, and what was not reached', async () => {
   expect(exitCodeOf(report)).toBe(0)
 })
 
+test('the states of the whole cluster count once, however many of its properties have run', async () => {
+  const results = (await searched({})).map((result) => ({ ...result, isOfCluster: result.name !== 'a' }))
+  expect(verdictLine(reportOf(results))).toContain('reached 2 of 4 rare states')
+})
+
 const mutant = 'bug'
 const failsInB = (message?: string) => poolOf(1, (task) => task.property === 'b' && failing(task, message))
 const withoutPass: Readonly<Record<string, readonly [() => Promise<PropertiesReport>, RegExp, number]>> = {
@@ -43,12 +48,12 @@ const withoutPass: Readonly<Record<string, readonly [() => Promise<PropertiesRep
     /^INCOMPLETE: The planted bug was not caught in 60 cases/,
     1,
   ],
-  'too little time': [
+  'a property without a case': [
     async () => {
       const pool = poolOf(1)
       return reportOf(await searched({ pool, shouldStop: () => pool.tasks.length === 2 }))
     },
-    /^INCOMPLETE: The time ended before 1 of 3 properties had a case \(c\)/,
+    /^INCOMPLETE: 1 of 3 properties had no case \(c\)/,
     1,
   ],
   'Ctrl-C': [async () => ({ ...reportOf(await searched({})), wasInterrupted: true }), /^INTERRUPTED: /, 130],
