@@ -42,7 +42,7 @@ export class StandInLog {
   failingReads = 0
   /** How many reads in a row have failed. */
   failedReads = 0
-  /** Whether reads return a flipped bit. */
+  /** Whether reads find a wrong checksum. Like the real log, it never returns the damaged bytes. */
   isDamaged = false
   /** Two reads on either side of a cleaning do not fit together, even if it has removed nothing. */
   cleanings = 0
@@ -87,10 +87,10 @@ export class StandInLog {
     this.#read(`from offset ${offset}`, (error) => {
       if (error && !wasRewritten()) this.failedReadUs = startedUs
       if (error || found.length === 0) return done(error, new Uint8Array())
+      if (this.isDamaged) return done(new DiskError('CORRUPT', this.directory, 'a batch is corrupt'), new Uint8Array())
       const stored = joined(found)
       const bytes = buffers?.take(stored.length) ?? new Uint8Array(stored.length)
       bytes.set(stored)
-      if (this.isDamaged) bytes[bytes.length - 2]! ^= 1
       done(undefined, bytes)
     })
   }
