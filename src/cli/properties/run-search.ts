@@ -112,12 +112,15 @@ async function explained(
 ) {
   const results = [...found]
   const pending = found.flatMap(({ name, failure }, at) => (failure === undefined ? [] : [{ name, failure, at }]))
+  // The cluster's properties check the same invariants, so one bug often fails them all, and each takes long to shrink.
+  const firstOfCluster = pending.find(({ at }) => found[at]!.isOfCluster)
   const work = async (): Promise<void> => {
     for (let next = pending.shift(); next !== undefined && !interruption.wasAsked; next = pending.shift()) {
       const { name, at } = next
-      if (run.shrinks) process.stderr.write(`${name} failed with seed ${next.failure.seed}; shrinking its case.\n`)
+      const shrinks = run.shrinks && (!found[at]!.isOfCluster || next === firstOfCluster)
+      if (shrinks) process.stderr.write(`${name} failed with seed ${next.failure.seed}; shrinking its case.\n`)
       const failure = await confirmed(name, next.failure, pool)
-      const told = run.shrinks && !interruption.wasAsked ? await shrunk(name, failure, pool) : failure
+      const told = shrinks && !interruption.wasAsked ? await shrunk(name, failure, pool) : failure
       results[at] = { ...found[at]!, failure: told }
     }
   }

@@ -5,7 +5,7 @@ import { asTyped } from '../../real/shell.ts'
 import type { PlannedExtension } from '../../sim/plan/plan.ts'
 import type { Provenance } from '../../sim/report/chaos-report.ts'
 import type { Guarantee } from '../harness/property.ts'
-import type { PropertyResult, RoundFailure } from '../runner/result.ts'
+import { isOfMutant, type PropertyResult, type RoundFailure } from '../runner/result.ts'
 
 /** What the user has asked for. All shards of a search have the same. */
 export interface SearchChoice {
@@ -37,12 +37,13 @@ export interface PropertiesReport {
 
 export type FailedResult = PropertyResult & { readonly failure: RoundFailure }
 
-/** The shortest story comes first, and failures without a story last. */
+/** Failures that need no planted bug come first. Then those of the parts, which are easier to read, and the shortest stories. */
 export function failedOf({ results }: Pick<PropertiesReport, 'results'>): readonly FailedResult[] {
+  const rankOf = ({ failure, isOfCluster }: FailedResult) => (isOfMutant(failure) ? 2 : 0) + (isOfCluster ? 1 : 0)
   const lengthOf = ({ failure }: FailedResult) => failure.story.length || Number.MAX_SAFE_INTEGER
   return results
     .filter((result): result is FailedResult => result.failure !== undefined)
-    .sort((a, b) => lengthOf(a) - lengthOf(b))
+    .sort((a, b) => rankOf(a) - rankOf(b) || lengthOf(a) - lengthOf(b))
 }
 
 /** The arguments of `samsa` that run this search. */
