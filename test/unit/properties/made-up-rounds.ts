@@ -8,7 +8,7 @@ import type { RoundTask } from '../../../src/properties/runner/round.ts'
 import type { RoundPool } from '../../../src/properties/runner/round-pool.ts'
 import { type SearchOptions, search } from '../../../src/properties/runner/search.ts'
 
-export const described = (name: string): Description => ({
+const described = (name: string): Description => ({
   name,
   statement: `${name} holds.`,
   parts: ['broker/log'],
