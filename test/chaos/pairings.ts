@@ -183,8 +183,8 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
     patches: [
       {
         file: 'sim/invariants/security/authorization.ts',
-        replace: 'hasCode(body, ...UNDECIDED)',
-        by: 'hasCode(body, ...UNDECIDED) && !hasCode(body, errorCode.TOPIC_DELETION_DISABLED)',
+        replace: ', errorCode.TOPIC_DELETION_DISABLED]',
+        by: ']',
       },
     ],
   },

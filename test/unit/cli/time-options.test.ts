@@ -14,6 +14,7 @@ const timeOptions: Readonly<Record<string, readonly [unit: string, minMs: number
   'chaos --time': ['seconds', 1, HOUR_MS],
   'chaos --settle': ['seconds', 1, HOUR_MS],
   'chaos --patience': ['seconds', 1, HOUR_MS],
+  'properties --time': ['seconds', 1, 1e9],
   'bench --seconds': ['seconds', 1, 10 * MINUTE_MS],
   'bench --minutes': ['minutes', 1, 100_000 * MINUTE_MS],
   'bench --linger-ms': ['ms', 0, 10_000],

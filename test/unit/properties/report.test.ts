@@ -73,7 +73,7 @@ test('a failure ends with the command that repeats its round', async () => {
   expect(resultLines(report)).toContain('Repeat it: samsa properties b --seed 7 --rounds 1 --mutant bug')
 })
 
-test('a failure that needs no planted bug is told first, and one of a part before one of the cluster', async () => {
+test('a failure that needs no planted bug comes first, and one of a part before one of the cluster', async () => {
   const pool = poolOf(1, (task) => failing(task.property === 'c' ? { ...task, mutant: null } : task))
   const results = (await searched({ pool, mutant })).map((result) => ({ ...result, isOfCluster: result.name === 'a' }))
   expect(resultLines(reportOf(results, { mutant })).join('\n')).toMatch(/^c failed.*^b failed.*^a failed/ms)

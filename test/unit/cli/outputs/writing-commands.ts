@@ -58,6 +58,7 @@ export const inputs = [
   ...['--config', '--command-config', '--against-config', '--source-config', '--target-config', '--https-config'],
   ...[
     '--app',
+    '--extension',
     '--accepted',
     '--services',
     '--sample',
