@@ -3,6 +3,7 @@
  * imports, and needs no installed samsa beside it. It is the user's own code: nothing here is a security boundary.
  */
 
+import { createHash } from 'node:crypto'
 import { statSync } from 'node:fs'
 import { createRequire, SourceMap } from 'node:module'
 import { dirname, relative, resolve, sep } from 'node:path'
@@ -24,6 +25,7 @@ export interface LoadedExtension extends Required<Extension> {
 }
 
 interface Compiled {
+  readonly digest: string
   evaluate(): Extension
   describe(error: unknown): string
 }
@@ -39,24 +41,43 @@ export const definers = Object.fromEntries(
   ['Simulation', 'Workload', 'Invariant', 'Mutant', 'Property', 'Extension'].map((kind) => [`define${kind}`, same]),
 )
 
-/** These would make a run depend on more than its seed. */
+const REPEATABLE = 'a run must be repeatable'
+
+/** These would make a run depend on more than its seed, or end it without a verdict. */
 const refusedGlobals = {
   Math: Object.create(Math, {
     random: {
-      value: refusal('Math.random', 'a command of a property has step.integer, and a mutant can count its calls'),
+      value: refusal(
+        'Math.random',
+        REPEATABLE,
+        'a command of a property has step.integer, and a mutant can count its calls',
+      ),
     },
   }),
-  setTimeout: refusal('setTimeout', 'a property has cluster.sleep'),
-  setInterval: refusal('setInterval', 'a property has cluster.sleep'),
+  setTimeout: refusal('setTimeout', REPEATABLE, 'a property has cluster.sleep'),
+  setInterval: refusal('setInterval', REPEATABLE, 'a property has cluster.sleep'),
+  process: Object.create(process, {
+    exit: { value: refusal('process.exit', 'a run must end with a verdict', 'fail a check, or throw') },
+  }),
 }
+const ownModules = new Map<string, unknown>([
+  ['samsa/sim', definers],
+  ['process', refusedGlobals.process],
+  ['node:process', refusedGlobals.process],
+])
 
 /** By absolute path. Like a module, a file is read once in each thread. */
 const compiled = new Map<string, Compiled>()
 
 /** Evaluates the file again at each call, so that no run sees the variables of an earlier one. @throws {ExtensionError} */
 export function loadExtension(file: string): LoadedExtension {
-  const { evaluate, describe } = getOrInsert(compiled, resolve(file), () => compile(file))
+  const { evaluate, describe } = compiledOnce(file)
   return checkedExtension(evaluate(), file, describe)
+}
+
+/** Changes with the code of the file and of the files that it imports, but not with packages or the machine. @throws {ExtensionError} */
+export function extensionDigest(file: string): string {
+  return compiledOnce(file).digest
 }
 
 /** @throws {ExtensionError} */
@@ -67,21 +88,26 @@ export function checkedExtension(extension: Extension, file: string, describe = 
   return { file, mutants, invariants, properties, describe }
 }
 
+function compiledOnce(file: string): Compiled {
+  return getOrInsert(compiled, resolve(file), () => compile(file))
+}
+
 function compile(file: string): Compiled {
   const path = resolve(file)
   if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
     throw new ExtensionError(`${file} is not a file; give the file that has ${EXPORT_ADVICE}`)
   const { code, map } = bundle(file, path)
   const describe = (error: unknown): string => describeError(error) + placeOf(error, map, dirname(path))
+  const meta = { url: pathToFileURL(path).href, filename: path, dirname: dirname(path) }
   const run = compileFunction(code, ['module', 'exports', 'require'], {
     filename: BUNDLE,
-    contextExtensions: [{ __filename: path, __dirname: dirname(path), ...refusedGlobals }],
+    contextExtensions: [{ __filename: path, __dirname: meta.dirname, __importMeta: meta, ...refusedGlobals }],
   })
   const requireBeside = createRequire(path)
   const evaluate = (): Extension => {
     const module: { exports: { readonly __esModule?: true; readonly default?: Extension } } = { exports: {} }
     try {
-      run(module, module.exports, (id: string) => (id === 'samsa/sim' ? definers : requireBeside(id)))
+      run(module, module.exports, (id: string) => ownModules.get(id) ?? requireBeside(id))
     } catch (error) {
       throw new ExtensionError(`${file} cannot be loaded: it throws ${describe(error)}`, { cause: error })
     }
@@ -89,7 +115,7 @@ function compile(file: string): Compiled {
     if (exported === undefined) throw new ExtensionError(`${file} has no default export; add ${EXPORT_ADVICE}`)
     return exported
   }
-  return { evaluate, describe }
+  return { digest: createHash('sha256').update(code).digest('hex').slice(0, 16), evaluate, describe }
 }
 
 function bundle(file: string, path: string): { readonly code: string; readonly map: SourceMap } {
@@ -104,9 +130,7 @@ function bundle(file: string, path: string): { readonly code: string; readonly m
       platform: 'node',
       format: 'cjs',
       target: 'node20.19',
-      define: {
-        'import.meta': JSON.stringify({ url: pathToFileURL(path).href, filename: path, dirname: dirname(path) }),
-      },
+      define: { 'import.meta': '__importMeta' },
       sourcemap: 'external',
       sourcesContent: false,
       logLevel: 'silent',
@@ -136,8 +160,8 @@ function placeOf(error: unknown, map: SourceMap, folder: string): string {
   return ` (${source}:${Number(entry.originalLine) + 1})`
 }
 
-function refusal(what: string, instead: string): () => never {
+function refusal(what: string, reason: string, instead: string): () => never {
   return () => {
-    throw new Error(`${what} is not available, because a run must be repeatable; ${instead}`)
+    throw new Error(`${what} is not available, because ${reason}; ${instead}`)
   }
 }

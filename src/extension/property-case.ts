@@ -6,6 +6,7 @@
  */
 
 import { AssertionError } from 'node:assert'
+import { types } from 'node:util'
 import { EventKind } from '../sim/loop/event-kinds.ts'
 import { nobody } from '../sim/loop/event-queue.ts'
 import type { Host } from '../sim/loop/host.ts'
@@ -134,7 +135,8 @@ export class PropertyCase {
     }
     if (this.hasFailed) return
     this.#untold = name
-    await this.#call(`the command ${name}`, () => run(this.#state as never, { ...this.#context, integer, pick, oneIn }))
+    const step = { ...this.#context, integer, pick, oneIn }
+    await this.#callChecks(`the command ${name}`, () => run(this.#state as never, step))
     this.#tellCommand()
     await this.#callChecks('afterStep', () => property.afterStep?.(this.#state as never, this.#context))
   }
@@ -159,7 +161,7 @@ export class PropertyCase {
     const result = await this.#call(what, run)
     if (result === false || typeof result === 'string' || result instanceof Error)
       this.#guard.reject(
-        `${what} of the property ${this.#property.name} returns ${shown(result)}; call check(holds, message) instead`,
+        `${what} of the property ${this.#property.name} returns ${shown(result)}; call check(holds, message) instead, or return nothing`,
       )
   }
 
@@ -168,7 +170,10 @@ export class PropertyCase {
     const who = `${what} of the property ${this.#property.name}`
     this.#waiting = { who, untilUs: this.run.machines.loop.nowUs + STEP_US }
     try {
-      return await run()
+      const result = await run()
+      // Its body would never run.
+      if (types.isGeneratorObject(result)) this.#guard.reject(`${who} is a generator; remove its *`)
+      return result
     } catch (error) {
       // The code after a failed check still runs, and may rely on that check.
       if (this.hasFailed) return undefined
@@ -182,6 +187,7 @@ export class PropertyCase {
 
   /** It does not throw, so that it also works in a callback that nobody awaits. */
   #check(holds: boolean, message: string): void {
+    if (types.isPromise(holds)) throw new TypeError('check takes true or false, not a promise; await it')
     if (typeof holds !== 'boolean') throw new TypeError(`check takes true or false and a message, not ${shown(holds)}`)
     this.#guard.count('check', this.#property.name)
     if (holds || this.hasFailed) return

@@ -52,6 +52,33 @@ test('a property that checks nothing is incomplete', async () => {
 })
 
 test.for([
+  ['commands: { send: () => false }', 'the command send of the property mine returns false'],
+  ['commands: { async *send(_, { check }) { check(false, "lost") } }', 'is a generator'],
+  ['commands: { send: (_, { check }) => check(Promise.resolve(true), "lost") }', 'not a promise; await it'],
+  ['commands: { send: () => process.exit(0) }', 'process.exit is not available'],
+] as const)('a property with %s has no verdict', async ([commands, reason]) => {
+  const finish = "finish: (_, { check }) => check(true, 'lost')"
+  write(`properties: [{ name: 'mine', statement: 'It holds.', cluster: { brokers: 1 }, ${commands}, ${finish} }]`)
+  const ended = await run('properties', 'mine', ...OWN, '--rounds', '1')
+  expect(ended).toMatchObject({ code: 64, stderr: expect.stringContaining(reason) })
+})
+
+test.for([
+  ['chaos', '--seeds', '2', '--controllers', '1', '--brokers', '0'],
+  ['properties', '--rounds', '2', '--only-extension'],
+])('shards of %s merge only if they ran the same code of the extension', { timeout: 300_000 }, async (args) => {
+  const shard = (index: number, file: string) => run(...args, ...OWN, '--shard', `${index}/2`, '--json', file)
+  write(invariant('BrokerStarting: () => true'))
+  await shard(1, 'first.json')
+  await shard(2, 'same.json')
+  write(invariant('BrokerStarting: () => undefined'))
+  await shard(2, 'other.json')
+  expect((await run('merge', 'first.json', 'same.json')).code).toBe(0)
+  const refused = await run('merge', 'first.json', 'other.json')
+  expect(refused).toMatchObject({ code: 64, stderr: expect.stringContaining('ran different code of --extension') })
+})
+
+test.for([
   [['chaos', '--extension', 'none.ts'], 'none.ts is not a file'],
   [['chaos', '--only-extension'], 'needs --extension FILE'],
   [['chaos', ...OWN], 'adds nothing without --mutant own-bug'],

@@ -9,7 +9,8 @@
 import { buildId } from '../../campaign/build-id.ts'
 import type { CampaignTotals } from '../../campaign/campaign-fold.ts'
 import type { SeedRange, Shard, ShardTotals } from '../../campaign/shards.ts'
-import type { PlanChoice } from '../../campaign/simulator.ts'
+import { extensionOf, type PlanChoice } from '../../campaign/simulator.ts'
+import { extensionDigest } from '../../extension/load-extension.ts'
 import { packageVersion } from '../../real/package-version.ts'
 import { printable } from '../../render/printable.ts'
 import { countsOf } from '../../sim/report/application-counts.ts'
@@ -35,6 +36,8 @@ export interface ShardResult extends Shard, ShardTotals {
   readonly wasInterrupted: boolean
   readonly shrunk: ShrunkFailure | undefined
   readonly furtherShrunk?: readonly ShrunkFailure[] | undefined
+  /** Of the user's extension, if there is one. `withShard` adds it. */
+  readonly extensionDigest?: string | undefined
 }
 
 type Counts = Readonly<Record<string, number>>
@@ -49,7 +52,7 @@ interface StoredShard extends Omit<ShardResult, 'totals'> {
 export const SHARD_SEEDS_MAX = 1_000_000
 const FILE_BYTES_MAX = 256 * 2 ** 20
 
-const ADVICE = 'give the files that "samsa chaos --shard I/N --json FILE" wrote'
+const ADVICE = 'give the files that "samsa chaos" or "samsa properties" wrote with --shard I/N --json FILE'
 
 /** Identifies the code that runs, as in `0.1.0+3fa1c09e5b7d2468`. */
 export function thisBuild(): string {
@@ -60,7 +63,8 @@ export function thisBuild(): string {
 export function withShard(json: object, result: ShardResult, build = thisBuild()): object {
   const { struck, coverage } = result.totals
   const totals = { ...result.totals, struck: Object.fromEntries(struck), coverage: Object.fromEntries(coverage) }
-  const shard: StoredShard = { build, ...result, totals }
+  const extension = extensionOf(result.campaign.topology)
+  const shard: StoredShard = { build, ...result, totals, extensionDigest: extension && extensionDigest(extension.file) }
   return withShardField(json, shard)
 }
 

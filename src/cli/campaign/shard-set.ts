@@ -21,7 +21,7 @@ export interface ShardFile {
 /** A shard of either mode. */
 interface NumberedFile {
   readonly path: string
-  readonly shard: Shard
+  readonly shard: Shard & Pick<ShardResult, 'extensionDigest'>
 }
 
 const MISSING_SHOWN_MAX = 20
@@ -33,6 +33,7 @@ export function completeShards(files: readonly ShardFile[]): readonly ShardResul
     foreignBuild(files) ??
     foreignShard(files) ??
     otherAcceptance(files) ??
+    otherExtension(files) ??
     duplicateShard(sorted) ??
     interruptedShard(sorted) ??
     missingShards(sorted)
@@ -60,6 +61,13 @@ function otherAcceptance(files: readonly ShardFile[]): string | undefined {
   const other = files.find((file) => !isDeepStrictEqual(acceptedIn(file), acceptedIn(files[0]!)))
   if (other === undefined) return undefined
   return `${files[0]!.path} and ${other.path} accept different findings; run all shards with the same file of --accepted`
+}
+
+export function otherExtension(files: readonly NumberedFile[]): string | undefined {
+  const { path, shard } = files[0]!
+  const other = files.find((file) => file.shard.extensionDigest !== shard.extensionDigest)
+  if (other === undefined) return undefined
+  return `${path} and ${other.path} ran different code of --extension; run all shards with the same version of that file and of its imports`
 }
 
 export function duplicateShard(sorted: readonly NumberedFile[]): string | undefined {

@@ -14,6 +14,8 @@ export function selectedProperties(
   all: readonly Description[] = allProperties(),
 ): readonly Description[] {
   const unknown = words.find((word) => selectedBy(word, all).length === 0)
+  if (guarantees.some((guarantee) => guarantee === unknown))
+    throw wrongUsage(`no property of the extension has the guarantee ${unknown}; --list shows what there is`)
   if (unknown !== undefined) {
     throw wrongUsage(
       `there is no guarantee, part or property "${printable(unknown)}"; the guarantees are ${guarantees.join(', ')}, and --list shows the rest`,

@@ -2,6 +2,7 @@
 
 import { FAILURE_FILES } from '../../campaign/report/campaign-files.ts'
 import type { Shard } from '../../campaign/shards.ts'
+import { extensionDigest } from '../../extension/load-extension.ts'
 import { propertiesJson } from '../../properties/report/json.ts'
 import { argumentsOf, failedOf, type PropertiesReport, titleOf } from '../../properties/report/properties-report.ts'
 import { type PropertyResult, withTally } from '../../properties/runner/result.ts'
@@ -13,7 +14,7 @@ import { printable } from '../../render/printable.ts'
 import type { Provenance } from '../../sim/report/chaos-report.ts'
 import { type OutputOptions, print } from '../campaign/publish.ts'
 import { readShardField, withShardField } from '../campaign/shard-file.ts'
-import { duplicateShard, foreignBuild, missingClause } from '../campaign/shard-set.ts'
+import { duplicateShard, foreignBuild, missingClause, otherExtension } from '../campaign/shard-set.ts'
 import { wrongUsage } from '../command-error.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { prepareOutputs } from '../outputs/prepare-outputs.ts'
@@ -23,6 +24,7 @@ type StoredSearch = Pick<PropertiesReport, 'choice' | 'guarantees' | 'results' |
 
 interface StoredShard extends Shard {
   readonly build: string
+  readonly extensionDigest?: string | undefined
   /** Tells the file from those of other commands. */
   readonly properties: StoredSearch
 }
@@ -39,7 +41,13 @@ const thisBuild = (): string => `${packageVersion()}+${propertiesBuildId()}`
 export function withShard(json: object, report: PropertiesReport, shard: Shard): object {
   const { choice, guarantees, results, wallMs, wasInterrupted } = report
   const properties = { choice, guarantees, results, wallMs, wasInterrupted }
-  return withShardField(json, { build: thisBuild(), ...shard, properties } satisfies StoredShard)
+  const digest = choice.extension && extensionDigest(choice.extension.file)
+  return withShardField(json, {
+    build: thisBuild(),
+    ...shard,
+    extensionDigest: digest,
+    properties,
+  } satisfies StoredShard)
 }
 
 /** Runs `samsa merge`, and returns its exit code. */
@@ -49,7 +57,12 @@ export function mergePropertyShards(
   provenance: Provenance,
 ): ExitCode {
   const files = paths.map(readShardFile).sort((a, b) => a.shard.index - b.shard.index)
-  const problem = foreignBuild(files) ?? foreignSearch(files) ?? duplicateShard(files) ?? incompleteShards(files)
+  const problem =
+    foreignBuild(files) ??
+    foreignSearch(files) ??
+    otherExtension(files) ??
+    duplicateShard(files) ??
+    incompleteShards(files)
   if (problem !== undefined) throw wrongUsage(printable(problem))
   const searches = files.map(({ shard }) => shard.properties)
   const wallMs = searches.reduce((sum, each) => sum + each.wallMs, 0)

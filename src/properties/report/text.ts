@@ -30,7 +30,7 @@ export function failureLines(result: FailedResult, report: PropertiesReport, isT
   const told = isTold && story.length > 0 ? story : [`Happened: ${message}`]
   return [
     `${result.name} failed. It checks: ${result.statement}`,
-    ...told.flatMap((line) => line.split('\n')),
+    ...told.flatMap((line) => line.replaceAll('\n', '\n  ').split('\n')),
     `Repeat it: ${repeatCommand(result, report)}`,
   ]
 }

@@ -25,7 +25,8 @@ test('a file may be TypeScript or CommonJS, import other files, and lie outside 
   const texts = {
     'module.ts': `import { defineExtension } from 'samsa/sim'
       import { own } from './imported.ts'
-      new URL(import.meta.url)
+      import { env } from 'node:process'
+      new URL(import.meta.url, 'file:///' + Object.keys(env).length + process.cwd().length)
       export default defineExtension({ mutants: [own] })`,
     'script.cjs': `module.exports = require('samsa/sim').defineExtension({ mutants: [${MUTANT}] })`,
   }
@@ -48,6 +49,8 @@ test.for<[string, string | RegExp]>([
   ['export default {', /does not compile:\n.*\.ts:1: /],
   ["\nthrow new Error('no')", /cannot be loaded: it throws Error: no \(.*\.ts:2\)/],
   ['Math.random(); export default { a: setTimeout(() => {}) }', 'is not available, because a run must be repeatable'],
+  ['process.exit(0)', 'process.exit is not available'],
+  ["import { exit } from 'node:process'; exit(0)", 'process.exit is not available'],
   ['export const own = {}', 'has no default export'],
   ['export default {}', 'the extension is empty'],
   ['export default null', 'write defineExtension'],
