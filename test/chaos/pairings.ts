@@ -183,8 +183,8 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
     patches: [
       {
         file: 'sim/invariants/security/authorization.ts',
-        replace: ', errorCode.TOPIC_DELETION_DISABLED]',
-        by: ']',
+        replace: 'neededPermissions.get(api)!.isForwarded ? UNDECIDED : []',
+        by: 'neededPermissions.get(api)!.isForwarded ? UNDECIDED.slice(0, -1) : []',
       },
     ],
   },
@@ -211,6 +211,9 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
         by: '!read.isSeeking && read.offsets[0] !== position.offset',
       },
     ],
+  },
+  'false-alarms/flipped-bit-in-the-shutdown-marker': {
+    patches: [{ file: 'sim/invariants/metadata/registrations.ts', replace: 'own.hasRottenMarker', by: 'false' }],
   },
   'false-alarms/flush-waits-for-a-split-batch': {
     patches: [

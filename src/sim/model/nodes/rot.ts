@@ -43,9 +43,9 @@ export class Rot {
     return this.#flips.some((flip) => isAbout(flip, log) && (flip.load !== 'over' || this.#isOnDisk(flip)))
   }
 
-  /** Whether the current start is the first to read this file at the top of the log directory since a bit has flipped in it. */
+  /** Whether a bit has flipped in this file at the top of the log directory, and no start has been completed since. */
   isNewIn(name: string): boolean {
-    return this.#flips.some(({ directory, file, load }) => directory === '' && file === name && load === 'running')
+    return this.#flips.some(({ directory, file, load }) => directory === '' && file === name && load !== 'over')
   }
 
   /**
