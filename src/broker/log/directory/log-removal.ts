@@ -5,7 +5,7 @@
  * `<partition>.<id>-delete`, as in Kafka. Then the rename is synced and the checkpoints are written without the log; one
  * write covers all logs that were renamed during the previous write. Only then can the name be reused, because the old
  * checkpoint entries must never apply to a new log. The files are deleted after a delay, or at the next start after a
- * crash.
+ * crash. The renamed directory itself stays as long as the checkpoints name the log, which would otherwise look lost.
  */
 
 import { uuidToBytes } from '../../../protocol/uuid.ts'
@@ -43,11 +43,17 @@ interface Leaving {
   readonly done: () => void
 }
 
+interface Renamed extends Leaving {
+  readonly newName: string
+}
+
 export class LogRemoval {
   readonly #options: LogRemovalOptions
   readonly #leaving = new Set<string>()
   /** Logs that are renamed but still in the checkpoints. */
-  #renamed: Leaving[] = []
+  #renamed: Renamed[] = []
+  /** The new names of all logs that the checkpoints still have, and whether their files are deleted. */
+  readonly #isEmptied = new Map<string, boolean>()
   #isForgetting = false
   #whenIdle: (() => void) | undefined
 
@@ -97,7 +103,8 @@ export class LogRemoval {
       return this.#again(asDiskError(error), () => this.#rename(leaving, attempt + 1), attempt)
     }
     this.#removeLater(renamed, leaving.delayMs)
-    this.#renamed.push(leaving)
+    this.#isEmptied.set(renamed, false)
+    this.#renamed.push({ newName: renamed, ...leaving })
     this.#forgetRenamed()
     if (world.checksState) this.#check()
   }
@@ -111,17 +118,21 @@ export class LogRemoval {
     this.#sync(group)
   }
 
-  #sync(group: readonly Leaving[]): void {
+  #sync(group: readonly Renamed[]): void {
     this.#options.world.disk.syncDirectory('', (error) => {
       if (error !== undefined) this.#again(error, () => this.#sync(group))
       else this.#forget(group)
     })
   }
 
-  #forget(group: readonly Leaving[]): void {
+  #forget(group: readonly Renamed[]): void {
     this.#options.checkpoint((error) => {
       if (error !== undefined) return this.#again(error, () => this.#forget(group))
       this.#isForgetting = false
+      for (const { newName } of group) {
+        if (this.#isEmptied.get(newName)) this.#removeLater(newName, 0)
+        this.#isEmptied.delete(newName)
+      }
       const { clock, sizes } = this.#options.world
       inSlices({ clock, stepsMax: sizes?.logsAtOnce ?? EVENT_NAMES }, this.#free(group), () => undefined)
       this.#forgetRenamed()
@@ -155,13 +166,21 @@ export class LogRemoval {
     const { world, haltUnlessFull, isFull } = this.#options
     world.clock.setTimer(isFull() ? 0 : delayMs * 1000, () => {
       try {
-        world.disk.remove(directory)
+        if (this.#isEmptied.has(directory)) this.#empty(directory)
+        else world.disk.remove(directory)
       } catch (thrown) {
         const error = asDiskError(thrown)
         if (error.code === 'BUSY') this.#again(error, () => this.#removeLater(directory, 0, attempt + 1), attempt)
         else if (error.code !== 'NOT_FOUND') haltUnlessFull(error)
       }
     })
+  }
+
+  /** Makes room, which a full disk needs for the checkpoints. */
+  #empty(directory: string): void {
+    const { disk } = this.#options.world
+    for (const { name } of disk.list(directory)) disk.remove(`${directory}/${name}`)
+    this.#isEmptied.set(directory, true)
   }
 }
 

@@ -307,6 +307,37 @@ describe('directories of partitions', () => {
     expect([log.flushedEnd, log.isClosed]).toEqual([0, true])
   })
 
+  it.for(['kill', 'nothing'])(
+    'that are deleted before the checkpoints forget them do not look lost: %s',
+    async (end) => {
+      const first = await machine.run(start())
+      appendAll(first.create('orders-0', topicId, config), [{ values: ['a'] }])
+      await machine.run(first.stop())
+      machine.crash('kill')
+      machine.startProcess()
+      const directory = await machine.run(open())
+      let log: PartitionLog
+      await machine.run(
+        directory.start(async () => {
+          log = await directory.load('orders-0', config)
+        }),
+      )
+      machine.node.disk.injector = ({ kind }) => (kind === 'sync' ? { kind: 'delay', us: 5_000_000 } : undefined)
+      directory.remove(log!, 0, () => undefined)
+      await machine.run(new Promise<void>((resolve) => machine.world.clock.setTimer(1_000_000, resolve)))
+      expect(machine.node.disk.files().filter((path) => path.startsWith('orders-0'))).toEqual([])
+      if (end === 'kill') {
+        machine.crash('kill')
+        machine.startProcess()
+        const next = await machine.run(open())
+        await machine.run(next.start(async () => expect(next.hadRecords('orders-0')).toBe(false)))
+      } else {
+        await machine.runAll()
+        expect(machine.names('').filter((name) => name.startsWith('orders-0'))).toEqual([])
+      }
+    },
+  )
+
   it('without an owner are set aside, and nothing is deleted', async () => {
     const directory = await machine.run(start())
     await machine.place('orders-0/00000000000000000000.log', bytesOf('precious'))
