@@ -181,8 +181,11 @@ export class GroupConsumer {
         this.#services.trace?.emit({ type: 'CommitEnded', outcome })
         done(undefined, outcome)
       }
+      const ownedBefore = new Set(this.#owned)
       this.#commit(offsets, (outcome, mayRepeat) => {
-        if (!mayRepeat || without(offsets, this.#owned).length > 0) return end(outcome)
+        // A partition that was given up and taken again is a new object. Another member may have committed it in between.
+        const kept = this.#owned.filter((partition) => ownedBefore.has(partition))
+        if (!mayRepeat || without(offsets, kept).length > 0) return end(outcome)
         const isUnknown = outcome.kind === 'failed' && outcome.certainty === 'indefinite'
         this.#commit(offsets, (repeated) =>
           end(isUnknown && repeated.kind === 'failed' ? afterIndefinite(repeated) : repeated),
