@@ -14,6 +14,7 @@ import {
 } from '../../../../../src/properties/fixtures/log-fixture.ts'
 import { SimulatedMachine } from '../../../../../src/properties/fixtures/simulated-machine.ts'
 import type { Uuid } from '../../../../../src/protocol/uuid.ts'
+import { promised } from '../../../../../src/world/promises.ts'
 
 const topicId = 'oNQbK3Q1TxiKpGVDqZ3CQA' as Uuid
 const config = configOf({ 'segment.bytes': '100' })
@@ -322,9 +323,12 @@ describe('directories of partitions', () => {
           log = await directory.load('orders-0', config)
         }),
       )
-      machine.node.disk.injector = ({ kind }) => (kind === 'sync' ? { kind: 'delay', us: 5_000_000 } : undefined)
+      machine.node.disk.injector = ({ kind }) =>
+        kind.startsWith('sync') ? { kind: 'delay', us: 5_000_000 } : undefined
       directory.remove(log!, 0, () => undefined)
-      await machine.run(new Promise<void>((resolve) => machine.world.clock.setTimer(1_000_000, resolve)))
+      const { clock, promises } = machine.world
+      await machine.run(promised(promises, (done) => clock.setTimer(1_000_000, () => done(undefined, undefined))))
+      expect(entriesIn('recovery-point-offset-checkpoint')).toEqual(['orders 0 1'])
       expect(machine.node.disk.files().filter((path) => path.startsWith('orders-0'))).toEqual([])
       if (end === 'kill') {
         machine.crash('kill')
