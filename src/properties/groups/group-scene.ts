@@ -115,10 +115,9 @@ export class GroupScene {
       `group.protocol=${protocol}`,
       ...(instanceId === null ? [] : [`group.instance.id=${instanceId}`]),
       subscriptionInWords(Object.fromEntries(changes)),
+      ...(profile.isOld ? ['with older versions of the requests'] : []),
     ]
-    step.say(
-      `${profile.isOld ? 'an older client, ' : 'consumer '}${profile.name}${profile.isOld ? ',' : ''} starts and joins (${details.join(', ')})`,
-    )
+    step.say(`consumer ${profile.name} starts and joins (${details.join(', ')})`)
     this.members.push(member)
     member.poll()
   }

@@ -80,7 +80,7 @@ function redeploy(scene: GroupScene, step: Step): void {
   if (member === undefined) return
   const { name, instanceId } = member.profile
   const crashes = step.oneIn(3)
-  step.say(`${name} ${crashes ? 'crashes' : 'closes'}, and is deployed again with a change`)
+  step.say(`${name} ${crashes ? 'crashes' : 'closes'}, and the next consumer replaces it with another subscription`)
   if (!crashes) member.leave(false)
   member.hasEnded = true
   const change = step.pick(step.oneIn(2) ? changes : changes.filter(({ topics }) => topics !== undefined))

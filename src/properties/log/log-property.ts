@@ -64,7 +64,7 @@ export function logProperty<const State extends string>({
     ),
     afterStep: checkLogs,
     finish,
-    ending: `all faults end; after ${PATIENCE_MS} ms the broker appends a record to each log, stops cleanly, and loses power`,
+    ending: `all faults end; after ${PATIENCE_MS} ms the broker appends a record to each log and stops cleanly, and then the power fails`,
   })
 }
 

@@ -98,10 +98,10 @@ export const property = stateful({
         const left = step.pick([...network.active, ...network.active, ...network.nodes])
         network.side = network.nodes.filter((node) => node !== left && !step.oneIn(6))
         step.say(
-          `the network cuts ${listed(
+          `the network splits, and the timers of one side expire: ${listed(
             network.side.map(({ id }) => `node ${id}`),
             'no node',
-          )} off from the others, and their timers expire`,
+          )}`,
         )
         for (const node of network.side) node.passTime(node.state?.role.deadlineUs ?? 0)
         settle(network, step)

@@ -166,7 +166,7 @@ function horizonProblem(known: Cleanings, what: string, { header, bytes }: Batch
   const timesMs = known.reached.filter(({ endOffset }) => endOffset > header.lastOffset).map(({ atMs }) => atMs)
   const horizonMs = Math.min(Math.min(...timesMs) + known.deleteRetentionMs, batchDeleteHorizon(bytes, 0) ?? Infinity)
   if (known.latestMs >= horizonMs) return undefined
-  const message = `the ${what} at ${offset} was removed at ${known.latestMs}, before its delete horizon ${horizonMs}`
+  const message = `the ${what} at offset ${offset} was removed ${horizonMs - known.latestMs} ms before its delete horizon`
   return { message, offset }
 }
 

@@ -46,7 +46,7 @@ describe('S19: a compacted log', () => {
     [
       'a tombstone is gone at once',
       [2, 3],
-      ['the tombstone at 4 was removed at 1000000, before its delete horizon 1001000'],
+      ['the tombstone at offset 4 was removed 1000 ms before its delete horizon'],
     ],
   ])('if %s', (_what, left, expected) => {
     expect(clean(written(table), of(table, left), 5)).toEqual(expected.map((message) => `${S19}: ${message}`))
@@ -159,7 +159,7 @@ describe('S19: transactions in a compacted log', () => {
       `${S19}: the marker at 2 was removed, but its transaction still has a batch at 1`,
     ])
     expect(clean(written(two), of(two, [0, 3, 4]), 5)).toEqual([
-      `${S19}: the marker at 2 was removed at 1000000, before its delete horizon 1001000`,
+      `${S19}: the marker at offset 2 was removed 1000 ms before its delete horizon`,
     ])
   })
 
