@@ -6,7 +6,7 @@
 import { CLEAN_SHUTDOWN_MARKER, CLEANED_OFFSETS, RECOVERY_POINTS } from '../../../broker/log/directory/file-names.ts'
 import { GAPS_MARKER } from '../../../broker/log/files.ts'
 import { joined } from '../../../protocol/bytes.ts'
-import { batchLastOffset, batchLeaderEpoch } from '../../../protocol/record-batch.ts'
+import { batchBaseOffset, batchLastOffset, batchLeaderEpoch } from '../../../protocol/record-batch.ts'
 import { assignOffsets } from '../../../protocol/record-batch-patch.ts'
 import { encodeUtf8 } from '../../../protocol/utf8.ts'
 import type { LogBackup } from './log-backup.ts'
@@ -92,11 +92,9 @@ export const logDefects = {
       backup.edit(path, () => new Uint8Array(8))
   }),
   'interrupted-swap': harmless('whose cleaner was interrupted', interruptSwap),
-  'torn-segment': inBatch(
-    'that ends within a batch',
-    (batch, at) => batch.subarray(0, 1 + (at % (batch.length - 1))),
-    true,
-  ),
+  'torn-segment': inBatch('that ends within a batch', (batch, at) => batch.subarray(0, 1 + (at % (batch.length - 1))), {
+    endsFile: true,
+  }),
   'corrupt-batch': inBatch('with a corrupt batch', (batch, at) => flipped(batch, at, CHECKED_FROM)),
   'rotten-batch': {
     summary: 'with a flipped bit in the last batch of a flushed segment',
@@ -104,10 +102,14 @@ export const logDefects = {
     isKept: true,
   },
   'zeroed-batch': inBatch('with zeros in place of a batch', (batch) => batch.fill(0)),
-  'earlier-offset': inBatch('with a batch that repeats offsets', (batch, _at, previousEnd) => {
-    assignOffsets(batch, 0, previousEnd - 1, batchLeaderEpoch(batch, 0))
-    return batch
-  }),
+  'earlier-offset': inBatch(
+    'with a batch that repeats offsets',
+    (batch, _at, previousEnd) => {
+      assignOffsets(batch, 0, previousEnd - 1, batchLeaderEpoch(batch, 0))
+      return batch
+    },
+    { overlapsPrevious: true },
+  ),
   'later-offset': {
     ...inBatch('with a batch that skips offsets', (batch, _at, previousEnd) => {
       assignOffsets(batch, 0, previousEnd + 1, batchLeaderEpoch(batch, 0))
@@ -133,11 +135,14 @@ function inFile(ending: string, changes: readonly Change[]): LogDefect {
   )
 }
 
-/** Damages one batch above the recovery point. With `endsFile`, the later batches of its segment are gone too. */
+/**
+ * Damages one batch above the recovery point. With `endsFile`, the later batches of its segment are gone too. With `overlapsPrevious`,
+ * the batch before it is lost too if that one follows a gap, because a broker cannot tell which of the two has the wrong offset.
+ */
 function inBatch(
   summary: string,
   change: (batch: Uint8Array, at: number, previousEnd: number) => Uint8Array,
-  endsFile = false,
+  { endsFile = false, overlapsPrevious = false } = {},
 ): LogDefect {
   return {
     summary,
@@ -146,13 +151,15 @@ function inBatch(
       if (path === undefined) return undefined
       const batches = batchesOf(backup.files.get(path)!)
       const index = (at >> 3) % batches.length
-      const previousEnd = index === 0 ? backup.offsetOf(path) : batchLastOffset(batches[index - 1]!, 0) + 1
+      const endBefore = (one: number) => (one === 0 ? backup.offsetOf(path) : batchLastOffset(batches[one - 1]!, 0) + 1)
+      const previousEnd = endBefore(index)
+      const isPreviousAfterGap = index > 0 && batchBaseOffset(batches[index - 1]!, 0) > endBefore(index - 1)
       const later = endsFile ? [] : batches.slice(index + 1)
       const damaged = change(batches[index]!.slice(), at, previousEnd)
       backup.files.set(path, joined([...batches.slice(0, index), damaged, ...later]))
       backup.remove([CLEANED_OFFSETS, ...backup.paths(GAPS_MARKER)])
       backup.markCrashed(at % 2 === 0 ? 0 : backup.offsetOf(path))
-      return previousEnd
+      return overlapsPrevious && isPreviousAfterGap ? endBefore(index - 1) : previousEnd
     },
   }
 }
