@@ -1,6 +1,7 @@
 /** Adds the decisions of the nodes to the story of a case, in the words of the simulator's timeline. */
 
 import type { SimDisk } from '../../sim/devices/sim-disk/sim-disk.ts'
+import { SPARE } from '../../sim/faults/backup/spare-machine.ts'
 import type { Problem } from '../../sim/invariants/invariant.ts'
 import { isClientFact } from '../../sim/model/clients/clients.ts'
 import type { Fact } from '../../sim/model/facts.ts'
@@ -42,7 +43,8 @@ export class Narrator extends Timeline {
     const line = typeof given === 'string' ? { what: given } : given
     // The file that reserves disk space has no content, so its fate explains nothing.
     if (line.what.includes('.samsa-reserve')) return
-    const subject = who === 'metadata' ? 'the metadata changes:' : (line.who ?? who)
+    const name = line.who ?? who
+    const subject = who === 'metadata' ? 'the metadata changes:' : name === SPARE.hostName ? 'the spare broker' : name
     if (line.kind === 'judged' || shows(line, type)) context.note(this.#members.replaceIn(`${subject} ${line.what}`))
   }
 

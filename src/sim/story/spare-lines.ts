@@ -8,7 +8,7 @@ const VERBS = { load: 'loads', truncation: 'truncates', compaction: 'compacts' }
 export const spareLines: Narration = {
   LogRestored: ({ partition, summary, outcome }) => {
     const about = { who: SPARE.hostName, kind: 'decision', partition } as const
-    if ('error' in outcome) return { ...about, what: `fails on a copy of ${partition} ${summary}` }
+    if ('error' in outcome) return { ...about, what: `does not recover a copy of ${partition} ${summary}` }
     if ('queries' in outcome) return undefined
     if ('field' in outcome)
       return {

@@ -26,7 +26,7 @@ export const restore: Run = (machine, step) => {
   const { spare, model, context, node } = machine
   const defects = Array.from({ length: 3 }, () => step.pick(Object.entries(logDefects))!)
   step.say(
-    `another broker loads three copies of the log: ${listed(defects.map(([, { summary }]) => `one ${summary}`))}`,
+    `a spare broker loads three copies of the log: ${listed(defects.map(([, { summary }]) => `one ${summary}`))}`,
   )
   const restorer = new LogRestorer(spare, context.rules.log, (fact) => model.apply({ type: 'LogRestored', ...fact }))
   restorer.restore(
@@ -62,7 +62,7 @@ export const flipBit: Run = async (machine, step) => {
   const position = step.integer(0, copy.files.get(path)!.length - 1)
   const bit = step.integer(0, 7)
   step.say(
-    `another broker ${isRecovered ? 'recovers' : 'loads'} a copy of the log in which bit ${bit} of byte ${position} of ${path} has flipped`,
+    `a spare broker ${isRecovered ? 'recovers' : 'loads'} a copy of the log in which bit ${bit} of byte ${position} of ${path} has flipped`,
   )
   const intactEnd = path.endsWith('.log') ? offsetAt(copy.files.get(path)!, position) : endOffset
   copy.edit(path, (bytes) => bytes.with(position, bytes[position]! ^ (1 << bit)))

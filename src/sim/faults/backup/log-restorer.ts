@@ -110,7 +110,8 @@ export class LogRestorer {
       }
     }
     this.#spare.run(copy.files, loadAndStop, (source) => {
-      if ('error' in source) this.#report({ node, partition: name, summary: 'after a kill', outcome: source })
+      if ('error' in source)
+        this.#report({ node, partition: name, summary: 'without a defect, loaded after a kill', outcome: source })
       else this.#tryEach(source, defects)
     })
   }
@@ -124,13 +125,12 @@ export class LogRestorer {
     let step: LogStep = { kind: 'load', snapshots: lastIntactSnapshot(source.backup, backup) }
     let wasInterrupted = false
     const report = (outcome: LogRestoration['outcome']): void => {
-      const from = backup.isClean ? 'a clean shutdown' : 'a crash'
-      const what = `${step.kind}${'offset' in step ? ` to ${step.offset}` : ''}`
-      const fault = wasInterrupted ? ` met ${INTERRUPTIONS[interruption!.how]}` : ''
+      const stop = backup.isClean ? 'a clean shutdown' : 'a crash'
+      const fault = wasInterrupted ? `, with ${INTERRUPTIONS[interruption!.how]} during that` : ''
       this.#report({
         node,
         partition: backup.name,
-        summary: `${defect.summary}, from ${from}, after its ${what}${fault}`,
+        summary: `${defect.summary}, loaded after ${stop}${describeStep(step)}${fault}`,
         outcome,
       })
     }
@@ -169,6 +169,12 @@ export class LogRestorer {
   }
 }
 
+/** What has followed the load, as the end of a clause. */
+function describeStep(step: LogStep): string {
+  if (step.kind === 'truncation') return ` and then truncated to offset ${step.offset}`
+  return step.kind === 'compaction' ? ' and then compacted' : ''
+}
+
 /**
  * A log keeps a batch that no power loss explains, and then all others too. A follower repairs it by a truncation. `first` is given
  * unless an earlier load may have begun that.
@@ -182,11 +188,13 @@ async function repaired(
   const from = log.segments.flatMap(({ damage }) => damage)[0]?.header.baseOffset ?? log.damage.from
   if (first !== undefined && (from !== undefined || first.defect.isKept)) {
     const cut = log.segments.find(({ file }) => file.size < (first.backup.files.get(file.path)?.length ?? 0))
-    if (cut !== undefined) throw new Error(`it truncates ${cut.file.path} because of one damaged batch`)
+    if (cut !== undefined) throw new Error(`the broker truncates ${cut.file.path} because of one damaged batch`)
   }
   if (from === undefined) return spare
   if (lostFrom === undefined || from < lostFrom)
-    throw new Error(`it finds damage at offset ${from}, where there is none: ${spare.problems.at(-1)}`)
+    throw new Error(
+      `the broker reports damage at offset ${from}, where the copy is intact. It logs: ${spare.problems.at(-1)}`,
+    )
   await (lostFrom < log.startOffset ? log.beginAt(log.startOffset) : log.truncate(lostFrom))
   return spare
 }

@@ -31,7 +31,7 @@ const INTERRUPTS = {
   read: (kind) => kind === 'read',
 } satisfies Record<string, typeof changesFiles>
 
-/** What a process has returned, or the name and message of its error. */
+/** What a process has returned, or the message of its error. The error's name comes first, unless it is a plain `Error`. */
 export type SpareOutcome<Result> = Result | { readonly error: string }
 
 type Work<Result> = (world: World, disk: SimDisk) => Promise<Result>
@@ -107,13 +107,17 @@ export class SpareMachine {
       machine.kill()
       done(outcome, cause)
     }
-    const fail = (error: unknown): void => end({ error: String(error) }, error)
+    const fail = (error: unknown): void => end({ error: describeError(error) }, error)
     const world = { ...process, trace: silentTrace, halt: fail }
     world.clock.setTimer(WORK_US, () => fail('it neither succeeds nor fails'))
     // Faults are injected between events, where no promise may be settled.
     world.clock.setTimer(0, () => world.promises.whenSettled(work(world, machine.disk), end, fail))
     return world
   }
+}
+
+function describeError(error: unknown): string {
+  return error instanceof Error && error.name === 'Error' ? error.message : String(error)
 }
 
 function directoriesOf(backup: Backup): ReadonlySet<string> {
