@@ -7,7 +7,14 @@ import type { BrokerEvent } from '../../broker/observe/events.ts'
 import { Observer } from '../../broker/observe/observer.ts'
 import { fetchedBatches } from '../../broker/quorum/fetched-batches.ts'
 import { Leadership } from '../../broker/quorum/leadership.ts'
-import type { Effect, FetchRequest, PeerAnswer, PeerRequest, RaftEvent } from '../../broker/quorum/raft/raft-events.ts'
+import {
+  type Effect,
+  type FetchRequest,
+  type PeerAnswer,
+  type PeerRequest,
+  PROBE,
+  type RaftEvent,
+} from '../../broker/quorum/raft/raft-events.ts'
 import type { ElectionState, RaftState } from '../../broker/quorum/raft/raft-state.ts'
 import type { Surroundings } from '../../broker/quorum/raft/raft-surroundings.ts'
 import { checkFirstState } from '../../broker/quorum/raft/state-check.ts'
@@ -169,6 +176,8 @@ export class RaftNode {
   #checkIgnored(event: RaftEvent, next: Step): void {
     const { epoch } = this.state!.election
     if (event.type !== 'answered' || event.request.epoch >= epoch || (event.answer?.epoch ?? -1) >= epoch) return
+    // A probe names epoch 0 in every epoch, so only its turn shows that it is not from an earlier one.
+    if (event.request === PROBE && event.turn === this.state!.turn) return
     ensure(
       next.effects.length === 0 && next.state === this.state,
       () =>
