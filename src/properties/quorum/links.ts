@@ -29,7 +29,7 @@ export class Links {
   readonly held = new Set<HeldMessage>()
   readonly #loop: EventLoop
   readonly #model: ModelState
-  readonly #listeners = new Map<number, { readonly world: World; readonly port: number; readonly handle: Handle }>()
+  readonly #listeners = new Map<number, { readonly world: SimWorld; readonly port: number; readonly handle: Handle }>()
   readonly #calls = new Set<Call>()
   readonly #cut = new Map<string, readonly [from: number, to: number]>()
 
@@ -38,7 +38,7 @@ export class Links {
     this.#model = model
   }
 
-  listen(node: number, world: World, port: number, handle: Handle): void {
+  listen(node: number, world: SimWorld, port: number, handle: Handle): void {
     this.#listeners.set(node, { world, port, handle })
   }
 
@@ -85,7 +85,7 @@ export class Links {
     this.#carry(call, client, server, () => {
       const listener = this.#listeners.get(server)
       if (listener?.port !== port) return call.fail()
-      const isOpen = (): boolean => this.#listeners.get(server) === listener && (listener.world as SimWorld).alive
+      const isOpen = (): boolean => this.#listeners.get(server) === listener && listener.world.alive
       let isAnswered = false
       const respond = (response: object): void => {
         if (!isOpen()) return

@@ -148,8 +148,8 @@ export class QuorumCluster {
   async start(): Promise<this> {
     for (const { id, process } of this.servers) {
       process.launch = async (world, options) => {
-        const member = await QuorumMember.open(world, options, this.links)
-        if ((world as SimWorld).alive) this.members.set(id, member)
+        const member = await QuorumMember.open(world as SimWorld, options, this.links)
+        if (member.machine.alive) this.members.set(id, member)
         return (await member.start()) as unknown as Broker
       }
       this.after(0, () => process.start())
@@ -183,16 +183,17 @@ export class QuorumCluster {
 
   /** Has a controller decide on some records, in an event of its own. */
   write(node: number, count: number, done: Decided = () => undefined): void {
-    const { world, controller } = this.members.get(node)!.parts
+    const { machine, parts } = this.members.get(node)!
+    const { controller } = parts
     const value = `${this.loop.events}`
     const records = Array.from({ length: count }, (_, at) => configRecord(CONFIG_RESOURCE.group, 'g', `${at}`, value))
     const decided: Decided = (refusal) => {
       const hasValue = (state: PastState) => state.configsOf('g', CONFIG_RESOURCE.group).get(`${count - 1}`) === value
-      const isRight = refusal || !(world as SimWorld).alive || this.model.metadataHistory.findLast(hasValue)
+      const isRight = refusal || !machine.alive || this.model.metadataHistory.findLast(hasValue)
       ensure(isRight, `node ${node} acknowledges records that are not committed`)
       done(refusal)
     }
-    world.clock.setTimer(0, () => controller.perform(() => controller.decide(records, decided)))
+    machine.clock.setTimer(0, () => controller.perform(() => controller.decide(records, decided)))
   }
 
   /** Ends all faults. Every node must then follow one leader, and apply what that one writes. */

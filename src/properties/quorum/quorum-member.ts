@@ -22,6 +22,7 @@ import {
   quorumOf,
   registrationOf,
 } from '../../broker/parts.ts'
+import type { SimWorld } from '../../sim/devices/sim-node.ts'
 import type { SeenRequest } from '../../sim/facts/wire-tap.ts'
 import { promised } from '../../world/promises.ts'
 import type { World } from '../../world/world.ts'
@@ -30,17 +31,19 @@ import type { Links } from './links.ts'
 
 export class QuorumMember {
   readonly parts: Parts
+  /** The world of the process. `parts.world` is a copy, whose `alive` stays true after the process has died. */
+  readonly machine: SimWorld
   readonly #links: Links
   readonly #entry: VoterEntry | undefined
   readonly #snapshots: SnapshotKeeper
 
-  static async open(machine: World, options: BrokerOptions, links: Links): Promise<QuorumMember> {
+  static async open(machine: SimWorld, options: BrokerOptions, links: Links): Promise<QuorumMember> {
     const { rules, clusterId, isNewNode, beforeApply } = options as Required<BrokerOptions>
     const settings = new BrokerSettings(options.settings)
     const place = clusterPlace(settings, options)
     const observer = new Observer(machine.trace)
     const room = new Room({ reserveBytes: settings.value('internal.disk.reserve.bytes'), observer, ...machine })
-    const world = { ...machine, disk: guardedDisk(machine.disk, room) }
+    const world: World = { ...machine, disk: guardedDisk(machine.disk, room) }
     const identity = { nodeId: place.nodeId, clusterId }
     const directory = await LogDirectory.open({
       world,
@@ -53,10 +56,10 @@ export class QuorumMember {
       needsAdmission: mayHaveFellowVoters(place) && !isNewNode && rules.quorum.distrustsEmptyVoters,
     })
     const given = { world, observer, settings, place, rules, directory, beforeApply, ...identity }
-    return new QuorumMember(given as Parts & PartsOptions, links)
+    return new QuorumMember(given as Parts & PartsOptions, machine, links)
   }
 
-  private constructor(parts: Parts & PartsOptions, links: Links) {
+  private constructor(parts: Parts & PartsOptions, machine: SimWorld, links: Links) {
     const { world, observer, rules, nodeId, beforeApply } = parts
     const peers = links.peersOf(nodeId, world)
     Object.assign(parts, quorumOf(parts, peers, undefined), { peers, slowPeers: peers, image: new MetadataImage() })
@@ -72,6 +75,7 @@ export class QuorumMember {
     })
     quorum.listen(controller)
     this.parts = parts
+    this.machine = machine
     this.#links = links
     this.#entry = parts.registration && new VoterEntry(parts)
     if (this.#entry !== undefined) quorum.listen(this.#entry)
@@ -86,7 +90,7 @@ export class QuorumMember {
     await directory.start(async () => {
       await quorum.start()
       for (const { listen } of place.listeners.controller)
-        this.#links.listen(nodeId, world, listen.port, (request, respond) => this.#handle(request, respond))
+        this.#links.listen(nodeId, this.machine, listen.port, (request, respond) => this.#handle(request, respond))
       await this.#until((done) => quorum.whenCaughtUp(done))
       registration?.start()
       this.#entry?.start()
