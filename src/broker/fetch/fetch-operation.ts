@@ -41,6 +41,12 @@ export interface FetchLimits {
   readonly rack: string
 }
 
+interface FinishedRead {
+  /** The readable end when the read began. */
+  readonly upTo: number
+  readonly isTooLarge: boolean
+}
+
 /** Streaming from disk pays off only for at least a piece divided by this. */
 const STREAMING_DIVISOR = 4
 
@@ -253,7 +259,7 @@ export class FetchOperation implements DelayedOperation {
         this.#notStreamable = this.#gathered.length
         return this.#readOn()
       }
-      this.#hasRead(target, partition, records, false)
+      this.#hasRead(target, partition, records, { upTo: search.upTo, isTooLarge: false })
     })
   }
 
@@ -279,7 +285,7 @@ export class FetchOperation implements DelayedOperation {
         return this.#readOn()
       }
       if (this.#limits.replicaId >= 0) this.#services.partitions.leaderThrottle.copied(partition, records.length)
-      this.#hasRead(target, partition, records, records.length === 0 && maxBytes > 0)
+      this.#hasRead(target, partition, records, { upTo: read.upTo, isTooLarge: records.length === 0 && maxBytes > 0 })
     })
   }
 
@@ -287,9 +293,9 @@ export class FetchOperation implements DelayedOperation {
     if (this.#limits.reader === 'committed') this.#wasRewritten = log.watchRewrites(fetchOffset)
   }
 
-  #hasRead(target: FetchTarget, partition: Partition, records: Fetched['records'], isTooLarge: boolean): void {
+  #hasRead(target: FetchTarget, partition: Partition, records: Fetched['records'], read: FinishedRead): void {
     this.#bytes += records.length
-    const fetched = this.#fetchedFrom(target, partition, records, isTooLarge)
+    const fetched = this.#fetchedFrom(target, partition, records, read)
     if (this.#limits.reader === 'committed' && records.length > 0) return this.#addAborted(fetched, partition)
     this.#gathered.push(fetched)
     this.#readOn()
@@ -324,9 +330,9 @@ export class FetchOperation implements DelayedOperation {
     // Any read may have found no batch below the end, because the log is compacted or has changed.
     const isTooLittle = this.#bytes < (wasTentative ? this.#limits.minBytes : Math.min(this.#limits.minBytes, 1))
     if (isTooLittle && !hasUrgent && !this.#timeIsUp && this.#targets.length > 0) {
-      const hasMoved = this.#gathered.some((one) => this.#hasMovedSince(one))
+      const hasChanged = this.#gathered.some((one) => this.#hasChangedSince(one))
       this.#drop()
-      return hasMoved ? this.#readOrWait() : this.#wait()
+      return hasChanged ? this.#readOrWait() : this.#wait()
     }
     const gathered = this.#gathered
     this.#gathered = []
@@ -335,10 +341,11 @@ export class FetchOperation implements DelayedOperation {
     this.#memory.giveBack()
   }
 
-  /** Whether more has become readable since the target was read. */
-  #hasMovedSince({ target, readableEnd }: Fetched): boolean {
+  /** Whether the target is now refused, or more has become readable. The purgatory does not wake a fetch while it reads. */
+  #hasChangedSince({ target, readableEnd }: Fetched): boolean {
     const partition = this.#partitionOf(target)
-    return typeof partition === 'number' || partition.readableEnd(this.#limits.reader) > readableEnd
+    if (typeof partition === 'number' || this.#refusal(target, partition) !== undefined) return true
+    return partition.readableEnd(this.#limits.reader) > readableEnd
   }
 
   #partitionOf({ topic, topicId, partition }: FetchTarget): Partition | ErrorCode {
@@ -349,7 +356,7 @@ export class FetchOperation implements DelayedOperation {
     return replica ?? partitions.led(name, partition)
   }
 
-  #fetchedFrom(target: FetchTarget, partition: Partition, records: Fetched['records'], isTooLarge = false): Fetched {
+  #fetchedFrom(target: FetchTarget, partition: Partition, records: Fetched['records'], read?: FinishedRead): Fetched {
     const { log } = partition
     return {
       target,
@@ -357,9 +364,9 @@ export class FetchOperation implements DelayedOperation {
       highWatermark: partition.readableEnd('uncommitted'),
       logStartOffset: log.startOffset,
       records,
-      isTooLarge,
+      isTooLarge: read?.isTooLarge ?? false,
       lastStableOffset: partition.readableEnd('committed'),
-      readableEnd: partition.readableEnd(this.#limits.reader),
+      readableEnd: read?.upTo ?? partition.readableEnd(this.#limits.reader),
     }
   }
 

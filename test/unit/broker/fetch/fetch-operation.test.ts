@@ -3,12 +3,13 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
 import { ByteBudget } from '../../../../src/broker/delayed/byte-budget.ts'
-import { FetchOperation } from '../../../../src/broker/fetch/fetch-operation.ts'
+import { Purgatory } from '../../../../src/broker/delayed/purgatory.ts'
+import { type FetchLimits, FetchOperation } from '../../../../src/broker/fetch/fetch-operation.ts'
 import type { FetchServices } from '../../../../src/broker/fetch/fetch-services.ts'
 import type { FetchTarget } from '../../../../src/broker/fetch/fetch-sessions.ts'
 import type { Fetched } from '../../../../src/broker/fetch/fetched.ts'
 import type { LogRead, ReadDone } from '../../../../src/broker/log/segments/log-read.ts'
-import type { Reader } from '../../../../src/broker/replication/partition.ts'
+import type { FetchProblem } from '../../../../src/broker/replication/fetch-problem.ts'
 import { crc32c } from '../../../../src/compression/crc32c.ts'
 import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
@@ -23,10 +24,14 @@ let reads: { readonly read: LogRead; readonly done: ReadDone }[]
 let indexReads: ((error: DiskError | undefined, aborted: readonly never[]) => void)[]
 let rewrites: number
 let startOffset: number
+let readableEnd: number
+let problem: FetchProblem | undefined
 
 beforeEach(() => {
   rewrites = 0
   startOffset = 0
+  readableEnd = 10
+  problem = undefined
   machine = new SimulatedMachine()
   budget = new ByteBudget(1000)
   reads = []
@@ -38,7 +43,7 @@ function fetch(
   partitions: number,
   answers: number[][],
   maxBytes = 600,
-  reader: Reader = 'uncommitted',
+  given: Partial<FetchLimits> = {},
 ): FetchOperation {
   const log = {
     get startOffset() {
@@ -58,19 +63,19 @@ function fetch(
   const led = () => ({
     log,
     highWatermark: 10,
-    readableEnd: () => 10,
-    fetchProblem: () => undefined,
+    readableEnd: () => readableEnd,
+    fetchProblem: () => problem,
     codeOfFailedRead: () => errorCode.KAFKA_STORAGE_ERROR,
     asLeader: { replicaInRack: () => undefined },
   })
-  const given = {
+  const parts = {
     world: machine.world,
     fetchBytes: budget,
     buffers: new BufferPool({ idleBytesMax: 0 }),
     settings: new BrokerSettings({}),
-    partitions: { led },
+    partitions: { led, fetches: new Purgatory(machine.world.clock) },
   }
-  const services = given as unknown as FetchServices
+  const services = parts as unknown as FetchServices
   const targets = Array.from({ length: partitions }, (_, partition): FetchTarget => {
     const { currentLeaderEpoch, lastFetchedEpoch } = { currentLeaderEpoch: -1, lastFetchedEpoch: -1 }
     return {
@@ -84,8 +89,8 @@ function fetch(
       logStartOffset: -1,
     }
   })
-  const consumer = { reader, asksAnyReplica: false, replicaId: -1, rack: '' } as const
-  const limits = { maxWaitMs: 0, minBytes: 1, maxBytes: 100 * maxBytes, usesTopicIds: false, ...consumer }
+  const consumer = { reader: 'uncommitted', asksAnyReplica: false, replicaId: -1, rack: '' } as const
+  const limits = { maxWaitMs: 0, minBytes: 1, maxBytes: 100 * maxBytes, usesTopicIds: false, ...consumer, ...given }
   const done = (fetched: readonly Fetched[]): void => void answers.push(fetched.map(({ records }) => records.length))
   const operation = new FetchOperation(services, targets, limits, new Map(), done)
   operation.start()
@@ -97,7 +102,7 @@ const finishRead = (bytes: number): void => reads.shift()!.done(undefined, new U
 it('a partition whose transaction index cannot be read leaves the first batch to the next partition', () => {
   const answers: number[][] = []
   const batch = encodeBatch({ baseOffset: 0, records: [{ timestamp: 0, key: null, value: null }] }, crc32c)
-  fetch(2, answers, 10, 'committed')
+  fetch(2, answers, 10, { reader: 'committed' })
   reads.shift()!.done(undefined, batch)
   indexReads.shift()!(new DiskError('IO', 't-0/0.txnindex', 'the disk reports an error'), [])
   expect(reads[0]?.read.atLeastOne).toBe(true)
@@ -192,7 +197,7 @@ describe('a read_committed fetch whose log is rewritten', () => {
 
   it('reads its records again, even if it needs all the memory for that', () => {
     const answers: number[][] = []
-    fetch(1, answers, 1000, 'committed')
+    fetch(1, answers, 1000, { reader: 'committed' })
     rewrites++
     finishBoth()
     expect(answers).toEqual([])
@@ -202,8 +207,37 @@ describe('a read_committed fetch whose log is rewritten', () => {
 
   it('returns no records if that happens every time', () => {
     const answers: number[][] = []
-    fetch(1, answers, 600, 'committed')
+    fetch(1, answers, 600, { reader: 'committed' })
     while (reads.length > 0 && ++rewrites < 100) finishBoth()
     expect([answers, budget.taken]).toEqual([[[0]], 0])
+  })
+})
+
+describe('a fetch that has read too little', () => {
+  const waiting = { maxWaitMs: 500, minBytes: 900 }
+
+  it('waits if nothing has changed', () => {
+    const answers: number[][] = []
+    fetch(1, answers, 600, waiting)
+    finishRead(100)
+    expect([answers, reads]).toEqual([[], []])
+  })
+
+  it('responds at once if its leader epoch was fenced during the read', () => {
+    const answers: number[][] = []
+    fetch(1, answers, 600, waiting)
+    problem = { errorCode: errorCode.FENCED_LEADER_EPOCH }
+    finishRead(100)
+    expect(answers).toEqual([[0]])
+  })
+
+  it('reads again at once if enough has become readable during the read', () => {
+    readableEnd = 1
+    fetch(2, [], 600, waiting)
+    const first = reads.shift()!
+    readableEnd = 10
+    first.done(undefined, new Uint8Array(100))
+    finishRead(300)
+    expect(reads.map(({ read }) => read.upTo)).toEqual([10])
   })
 })
