@@ -30,6 +30,8 @@ export interface ControllerRequest<Body = unknown> {
   readonly sessions: ReadonlyMap<number, Session>
   /** The brokers that the controller may fence first: their sessions may have expired, or a pending heartbeat asks for it. */
   readonly fenceable: number[]
+  /** The brokers whose sessions may have been over at some time since the request arrived, because they were allowed to stop. */
+  readonly replaceable: number[]
 }
 
 export interface Session {
@@ -147,7 +149,8 @@ export class TermState {
     const sessions = new Map(this.sessions)
     const asking = this.pending(apis.brokerHeartbeat).flatMap(({ body }) => (body.wantFence ? [body.brokerId] : []))
     const fenceable = [...asking, ...[...sessions.keys()].filter((id) => this.mayFence(id))]
-    this.#pending.set(body, { api, version, body, arrivedUs: nowUs, endOffset, sessions, fenceable })
+    const replaceable = [...sessions.keys()].filter((id) => sessions.get(id)!.mayHaveEnded)
+    this.#pending.set(body, { api, version, body, arrivedUs: nowUs, endOffset, sessions, fenceable, replaceable })
     if (api !== apis.brokerHeartbeat.key) return this.noteWork(body)
     const { brokerId, brokerEpoch, currentMetadataOffset: metadataOffset } = body as BrokerHeartbeatRequest
     const broker = brokers.get(brokerId)
@@ -172,12 +175,17 @@ export class TermState {
     if (code !== errorCode.NONE || session?.brokerEpoch !== brokerEpoch) return request
     if (shouldShutDown) {
       if (this.#isUnfencedAgain(brokerId)) this.sessions.set(brokerId, { ...session, shutdownOffset: -1 })
-      else if (this.heartbeats(this.history.latest, brokerId).length === 0) this.sessions.delete(brokerId)
-      else this.sessions.set(brokerId, { ...session, shutdownOffset: -1, mayHaveEnded: true })
+      else this.#endSession(brokerId, session)
     } else if (wantShutDown && session.shutdownOffset < 0) {
       this.sessions.set(brokerId, { ...session, shutdownOffset: this.history.current.endOffset - 1 })
     }
     return request
+  }
+
+  #endSession(id: number, session: Session): void {
+    if (this.heartbeats(this.history.latest, id).length === 0) this.sessions.delete(id)
+    else this.sessions.set(id, { ...session, shutdownOffset: -1, mayHaveEnded: true })
+    for (const { replaceable } of this.#pending.values()) replaceable.push(id)
   }
 
   /** Whether a delayed heartbeat has unfenced a broker that may stop, or may be doing so in the open transaction. */

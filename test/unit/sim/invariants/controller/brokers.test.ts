@@ -83,6 +83,18 @@ function replaceAfterLateHeartbeat(cluster: ClusterScript, isUnfenced: boolean):
   cluster.commitMetadata(registration(3, cluster.model.metadata.endOffset, { ...newProcess, fenced: true }))
 }
 
+/** A late heartbeat of the old process arrives between the slices of the registration. */
+function replaceDuringLateHeartbeat(cluster: ClusterScript, asks: 'before' | 'after'): void {
+  if (asks === 'before') {
+    cluster.heartbeat(3)({})
+    cluster.ask(apis.brokerRegistration, newProcess)
+  }
+  stopBeforeLateHeartbeat(cluster, false)
+  if (asks === 'after') cluster.ask(apis.brokerRegistration, newProcess)
+  cluster.heartbeat(3, { wantFence: true })({ isFenced: true })
+  cluster.commitMetadata(registration(3, cluster.model.metadata.endOffset, { ...newProcess, fenced: true }))
+}
+
 describeCases(brokerChanges, create, [
   ['a fencing that heartbeats have overtaken is completed', (it) => overtakeFencing(it, SESSION_MS, 1), null],
   ['it is completed only once', (it) => overtakeFencing(it, SESSION_MS, 2), 'has not expired'],
@@ -92,6 +104,16 @@ describeCases(brokerChanges, create, [
     'it is not if a late heartbeat has unfenced it',
     (it) => replaceAfterLateHeartbeat(it, true),
     'the session of the old one has not expired',
+  ],
+  [
+    'a late heartbeat does not stop a registration that has begun',
+    (it) => replaceDuringLateHeartbeat(it, 'after'),
+    null,
+  ],
+  [
+    'that registration may have waited for the old process to stop',
+    (it) => replaceDuringLateHeartbeat(it, 'before'),
+    null,
   ],
   ['a broker is fenced when its session has expired', (it) => fenceAfter(it, SESSION_MS), null],
   [
