@@ -47,6 +47,8 @@ import { TracedQuorum } from './traced-quorum.ts'
 export const CONTROLLER = 9
 
 export const CLUSTER_ID = 'cluster'
+/** How long `heal` lets the controller retry. */
+export const HEAL_MS = 250
 export const SESSION_MS = 2000
 /** The interval of the periodic elections. */
 export const ELECTIONS_MS = 1000
@@ -276,7 +278,7 @@ export class ControllerNode {
     this.setFull(false)
     if (!this.controller.isActive) this.quorum.elect()
     this.settle()
-    this.pass(250)
+    this.pass(HEAL_MS)
     this.settle()
     this.checkAnswered()
   }

@@ -17,6 +17,7 @@ import {
   controllerStates,
   describeController,
   ELECTIONS_MS,
+  HEAL_MS,
   SESSION_MS,
 } from './controller-node.ts'
 import { type ControlledCluster, submit, withFaults } from './node-commands.ts'
@@ -70,7 +71,7 @@ export const property = stateful({
     heal: {
       weight: 5,
       run({ node }, step) {
-        step.say('the faults end, and the controller has time for its retries')
+        step.say(`${HEAL_MS} ms pass without faults, and all that the controller writes is committed`)
         heal(node)
       },
     },
