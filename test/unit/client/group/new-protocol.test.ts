@@ -1,7 +1,7 @@
 /** Members of a group of the new protocol (KIP-848), on whole brokers. */
 
 import { beforeEach, describe, expect, test } from 'vitest'
-import { GroupOnCluster, isShared } from '../../../../src/properties/fixtures/group-on-cluster.ts'
+import { GroupOnCluster, isShared, Member } from '../../../../src/properties/fixtures/group-on-cluster.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 
 const QUICK = {
@@ -90,6 +90,27 @@ describe('a member of a group with the consumer protocol', () => {
     await group.pollUntil(() => first.consumer.generation > before, first)
     expect(await group.cluster.run(first.consumer.commit())).toMatchObject({ kind: 'ok' })
     expect(first.told).toEqual(['assigned 0 1 2 3'])
+  })
+
+  test('does not repeat a commit for a partition that another member has owned in between', async () => {
+    const { cluster } = group
+    const client = cluster.clientNamed('slow', { retryBackoffMs: 10_000, retryBackoffMaxMs: 10_000 })
+    const first = new Member(client.groupConsumer({ groupId: 'readers', topics: ['events'], protocol: 'consumer' }))
+    await group.pollUntil(() => isShared(first), first)
+    // The commit fails on its first attempt, and its backoff outlasts two rebalances.
+    cluster.end(1, 'kill')
+    const late = first.consumer.commit([0, 1, 2, 3].map((partition) => ({ topic: 'events', partition, offset: 1 })))
+    await cluster.restart(1)
+
+    const second = group.join()
+    await group.pollUntil(() => isShared(first, second) && second.read.length === 10, first, second)
+    expect(await cluster.run(second.consumer.commit())).toMatchObject({ kind: 'ok' })
+    await cluster.run(second.consumer.leave())
+    await group.pollUntil(() => isShared(first), first)
+
+    expect(await cluster.run(late)).toMatchObject({ kind: 'failed', error: 'STALE_MEMBER_EPOCH' })
+    const committed = await cluster.run(cluster.client.committedOffsets('readers'))
+    expect(committed).toMatchObject({ value: [{ offset: 5 }, { offset: 5 }] })
   })
 
   test('that does not poll for too long loses its partitions to another, and is notified', async () => {
