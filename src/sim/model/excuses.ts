@@ -37,6 +37,7 @@ export const excuses = [
   'a slow Fetch that skips offsets',
   'a Fetch that waits for the disk',
   'a Fetch during a cleaning',
+  'a Fetch during a truncation',
   'a Fetch while a snapshot is installed',
   'a throttled Fetch',
   "a coordinator's errors and delays",

@@ -114,7 +114,8 @@ function checkEpochEnd({ what, before }: Pick<Fetch, 'what' | 'before'>, asked: 
   )
 }
 
-function checkBatches(what: string, { fact, before, entry }: Fetch, result: Result, leastStable: number): Outcome {
+function checkBatches(what: string, served: Fetch, result: Result, leastStable: number): Outcome {
+  const { model, fact, before, entry } = served
   const { replica } = before
   const { fetchOffset, partitionMaxBytes } = entry
   const received = headersIn(result.records)
@@ -130,12 +131,27 @@ function checkBatches(what: string, { fact, before, entry }: Fetch, result: Resu
   const offsetsOf = (all: readonly BatchHeader[]) => all.flatMap((one) => (one.recordCount > 0 ? one.baseOffset : []))
   const end = isEmpty ? leastEnd : received.at(-1)!.lastOffset + 1
   const due = offsetsOf(stored.filter(({ header }) => header.baseOffset < end).map(({ header }) => header))
-  if (isEmpty) return due.length === 0 || `${what} returned nothing, although offset ${due[0]} was readable`
+  if (isEmpty) {
+    if (due.length === 0) return true
+    if (model.isExcused('a Fetch during a truncation', isCommitted && mayBeTruncating(served))) return undefined
+    return `${what} returned nothing, although offset ${due[0]} was readable`
+  }
   return firstViolation(
     checkEquals(`${what}, as base offsets,`, offsetsOf(received), [due]),
     checkBetween(`${what} returned records up to offset`, end, 0, mostEnd),
     received.length < 2 || checkBetween(`${what} returned a size of`, result.records!.length, 0, partitionMaxBytes),
   )
+}
+
+/**
+ * Whether a follower may have been truncating its log during the request. It cannot tell then which transactions are aborted, because
+ * it rebuilds its producers and its transaction index after the cut.
+ */
+function mayBeTruncating({ model, fact, before }: Fetch): boolean {
+  const { replica } = before
+  const beganUs = replica.truncationBeganUs ?? before.truncationBeganUs
+  if (before.role !== 'follower' || beganUs === undefined) return false
+  return !model.node(fact.node).hasHadTime(Math.max(beganUs, replica.truncatedUs), model.nowUs - fact.request.atUs)
 }
 
 /** What the responses of one session have last reported, by topic and partition. */

@@ -162,7 +162,8 @@ function identityIn(state: PastState, { topic, topicId = ZERO_UUID, index }: Add
 function snapshotOf(replica: Replica | undefined) {
   if (replica === undefined || replica.role === 'none' || replica.awaitsRoom) return undefined
   const { role, leaderEpoch, startOffset, endOffset, highWatermark, rewrites, recentConfigs: configs } = replica
-  return { replica, role, leaderEpoch, startOffset, endOffset, highWatermark, rewrites, configs }
+  const { truncationBeganUs } = replica
+  return { replica, role, leaderEpoch, startOffset, endOffset, highWatermark, rewrites, configs, truncationBeganUs }
 }
 
 function isReplicaUnchanged(before: ReplicaBefore | undefined, now: Replica | undefined): boolean {

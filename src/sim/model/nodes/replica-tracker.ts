@@ -131,7 +131,9 @@ export class ReplicaTracker {
       LogLoaded: (fact) => this.#load(stateOf(fact), fact.startOffset, fact.endOffset),
       ReplicaRoleChanged: (fact) => stateOf(fact).applyRole(fact, this.#model.nowUs),
       StateEntered: ({ node, state, partition = '' }) => {
-        if (state === 'swapping-segments') this.#model.node(node).replicas.get(partition)?.applySwap(true)
+        const replica = this.#model.node(node).replicas.get(partition)
+        if (state === 'swapping-segments') replica?.applySwap(true)
+        if (state === 'truncating-log' && replica !== undefined) replica.truncationBeganUs = this.#model.nowUs
       },
       SegmentsCleaned: (fact) => stateOf(fact).applySwap(false),
       SegmentRolled: (fact) => stateOf(fact).applyRoll(fact.baseOffset, this.#model.nowUs),

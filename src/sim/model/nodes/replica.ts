@@ -53,6 +53,8 @@ export class ReplicaState<Node extends Host> {
   /** The log was truncated or restarted, and nothing has been appended since. */
   isTruncated = false
   truncatedUs = 0
+  /** When a truncation or restart began, which is before the log is cut. Undefined if something has been appended since. */
+  truncationBeganUs: number | undefined
   /** Counts the changes other than appends and deletions: truncations, loads, and the beginning and end of a cleaner's swap. */
   rewrites = 0
   /** A cleaned segment is replacing others, or has ever done so. */
@@ -168,6 +170,7 @@ export class ReplicaState<Node extends Host> {
     this.endOffset = Math.max(this.endOffset, batch.header.lastOffset + 1)
     if (this.isTruncated) this.#epochsTruncated = []
     this.isTruncated = false
+    this.truncationBeganUs = undefined
   }
 
   applyRoll(baseOffset: number, nowUs: number): void {
