@@ -1,13 +1,16 @@
 /** The sample services in `clients/simulations`, their bugs, and the bugs of released clients. */
 
 import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 export const simulations = fileURLToPath(new URL('../../compatibility/clients/simulations', import.meta.url))
 
-export const hasClients = existsSync(new URL('clients/node_modules/@nestjs/core', import.meta.url))
-export const hasMongodbClients = existsSync(new URL('clients/node_modules/mongoose-7', import.meta.url))
-export const hasRedisClients = existsSync(new URL('clients/node_modules/bullmq', import.meta.url))
+const isInstalled = (name: string): boolean => existsSync(join(simulations, '../node_modules', name))
+
+export const hasClients = isInstalled('@nestjs/core')
+export const hasMongodbClients = isInstalled('mongoose-7')
+export const hasRedisClients = isInstalled('bullmq')
 
 /** @platformatic/kafka 2 needs Node 22. Undefined if there is none. */
 export const newerNode = process.versions.node.startsWith('20.')
