@@ -68,6 +68,11 @@ export class DiskView {
     return this.#disk.directories()
   }
 
+  /** Whether a directory has no files. */
+  isEmpty(directory: string): boolean {
+    return this.#disk.filesIn(directory).length === 0
+  }
+
   /** The files of a directory that have this extension, ascending by offset. */
   withExtension(directory: string, extension: string): readonly FileName[] {
     const listing = getOrInsert(this.#listings, directory, () => new Listing())

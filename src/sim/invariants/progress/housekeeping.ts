@@ -135,8 +135,11 @@ function leftoversOf(node: Node): readonly Leftover[] {
   const leftovers = []
   for (const path of disk.directories()) {
     const removed = node.replicas.has(path) ? undefined : node.removed.get(path)
-    if (path.endsWith('-delete'))
-      leftovers.push({ path, partition: path.slice(0, path.lastIndexOf('.')), failsFromUs: Infinity })
+    if (path.endsWith('-delete')) {
+      // Without its files, it stays until the checkpoints are written, which a full disk prevents.
+      const failsFromUs = disk.isEmpty(path) ? node.previousEndUs : Infinity
+      leftovers.push({ path, partition: path.slice(0, path.lastIndexOf('.')), failsFromUs })
+    }
     // A log that could not be created on a full disk leaves a directory too.
     else if (removed !== undefined) leftovers.push({ path, partition: path, failsFromUs: removed.createdUs })
   }
