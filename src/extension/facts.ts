@@ -4,12 +4,17 @@ import type { BrokerEvent } from '../broker/observe/events.ts'
 import type { ConsumedRecord } from '../client/fetched-records.ts'
 import type { Uuid } from '../protocol/uuid.ts'
 
+/** Node's `Buffer`. In a project without Node's types, it is a `Uint8Array`. */
+type NodeBuffer = typeof globalThis extends { Buffer: { isBuffer(value: unknown): value is infer Bytes } }
+  ? Bytes
+  : Uint8Array
+
 /** A record in a partition's log. */
 export interface StoredRecord extends Omit<ConsumedRecord, 'key' | 'value'> {
   /** A topic that is deleted and created again has another id. */
   readonly topicId: Uuid
-  readonly key: Buffer | null
-  readonly value: Buffer | null
+  readonly key: NodeBuffer | null
+  readonly value: NodeBuffer | null
   /** −1 if the producer is not idempotent, as are the next two. */
   readonly producerId: number
   readonly producerEpoch: number
