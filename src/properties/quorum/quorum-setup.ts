@@ -71,5 +71,7 @@ export function planOf(setup: QuorumSetup): Plan {
     snapshotRetentionMs: 2000,
     ...(isSliced && { metadataReadBytes: 200 }),
   }
-  return faultlessPlan([], { nodes, settings, sizes, ...rest })
+  // The durability contract requires this of a kernel (docs/internals/decisions/0004-failed-sync.md).
+  const disk = { droppedRevertsPerMillion: 1_000_000 }
+  return faultlessPlan([], { nodes, settings, sizes, disk, ...rest })
 }

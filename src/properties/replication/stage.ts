@@ -102,7 +102,14 @@ export class Stage {
 
   #addMachine(id: number) {
     const { ignoresCase = false } = this.setup
-    const profile = { syncMinUs: 200, syncMeanUs: SYNC_US, capacityBytes: DISK_BYTES, ignoresCase }
+    const profile = {
+      syncMinUs: 200,
+      syncMeanUs: SYNC_US,
+      capacityBytes: DISK_BYTES,
+      ignoresCase,
+      // The durability contract requires this of a kernel (docs/internals/decisions/0004-failed-sync.md).
+      droppedRevertsPerMillion: 1_000_000,
+    }
     const { disk, clock } = this.machines.addNode({ id, hostName: String(id), disk: profile })
     const wallMs = () => clock.wallMs(this.nowUs)
     const roles = [id === CONTROLLER ? 'controller' : 'broker'] as const
