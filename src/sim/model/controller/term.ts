@@ -188,11 +188,10 @@ export class TermState {
     for (const { replaceable } of this.#pending.values()) replaceable.push(id)
   }
 
-  /** Whether a delayed heartbeat has unfenced a broker that may stop, or may be doing so in the open transaction. */
+  /** Whether a delayed heartbeat has unfenced a broker that may stop, or does so in the open transaction, which may be aborted. */
   #isUnfencedAgain(id: number): boolean {
     const { current, latest } = this.history
-    if (latest.brokers.get(id)?.isFenced === false) return true
-    return current.isInTransaction && this.heartbeats(latest, id).some(({ wantShutDown }) => !wantShutDown)
+    return latest.brokers.get(id)?.isFenced === false || current.isBeingUnfenced(id)
   }
 
   applyFencing(): void {

@@ -95,6 +95,20 @@ function replaceDuringLateHeartbeat(cluster: ClusterScript, asks: 'before' | 'af
   cluster.commitMetadata(registration(3, cluster.model.metadata.endOffset, { ...newProcess, fenced: true }))
 }
 
+/** The fenced broker 3 is told to stop during a transaction that unfences this broker, and that is then aborted. */
+function stopDuringTransaction(cluster: ClusterScript, unfenced: number): void {
+  cluster.commitMetadata(...fence3)
+  const stop = cluster.heartbeat(3, { wantShutDown: true })
+  const late = cluster.heartbeat(unfenced)
+  cluster.commitMetadata(
+    { type: 'BeginTransactionRecord', version: 0, name: null },
+    brokerChange(unfenced, { fenced: -1 }),
+  )
+  late({ errorCode: errorCode.KAFKA_STORAGE_ERROR })
+  stop({ shouldShutDown: true, isFenced: true })
+  cluster.commitMetadata({ type: 'AbortTransactionRecord', version: 0, reason: null })
+}
+
 describeCases(brokerChanges, create, [
   ['a fencing that heartbeats have overtaken is completed', (it) => overtakeFencing(it, SESSION_MS, 1), null],
   ['it is completed only once', (it) => overtakeFencing(it, SESSION_MS, 2), 'has not expired'],
@@ -190,6 +204,22 @@ describeCases(heartbeatResponses, create, [
       it.ask(apis.brokerRegistration, newProcess)({ errorCode: errorCode.DUPLICATE_BROKER_REGISTRATION })
     },
     null,
+  ],
+  [
+    'that session remains if the unfencing is aborted',
+    (it) => {
+      stopDuringTransaction(it, 3)
+      it.ask(apis.brokerRegistration, newProcess)({ errorCode: errorCode.DUPLICATE_BROKER_REGISTRATION })
+    },
+    null,
+  ],
+  [
+    'the unfencing of another broker keeps no session alive',
+    (it) => {
+      stopDuringTransaction(it, 2)
+      it.ask(apis.brokerRegistration, newProcess)({ errorCode: errorCode.DUPLICATE_BROKER_REGISTRATION })
+    },
+    'no other process has a session',
   ],
   [
     'a leader may stop at once if a late heartbeat gets it fenced',
