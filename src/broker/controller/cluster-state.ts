@@ -35,6 +35,8 @@ export class ClusterState {
   readonly #registrationOffsets = new TimelineMap<number, number>(this.#undo)
   /** The offset of the last change of `min.insync.replicas`, on any resource. */
   readonly #minInSync = new TimelineMap<'changed-at', number>(this.#undo)
+  /** The brokers that were unfenced when the latest transaction began. */
+  readonly #unfenced = new TimelineMap<'at-begin', readonly number[]>(this.#undo)
   /** Topic names by their collision key. */
   readonly #collisions = new TimelineMap<string, readonly string[]>(this.#undo)
 
@@ -55,6 +57,12 @@ export class ClusterState {
   /** The offset of a registered broker's latest registration. A broker that has applied it is caught up. */
   registrationOffset(brokerId: number): number {
     return this.#registrationOffsets.get(brokerId) ?? -1
+  }
+
+  /** Whether a broker is fenced, and would still be if the open transaction were aborted. */
+  staysFenced(brokerId: number): boolean {
+    if (this.isInTransaction && this.#unfenced.get('at-begin')?.includes(brokerId)) return false
+    return this.broker(brokerId)?.fenced === true
   }
 
   get scramCredentials(): ScramCredentials {
@@ -212,6 +220,8 @@ export class ClusterState {
     const begin = this.#transactions.openSince
     if (type === 'BeginTransactionRecord') {
       if (begin !== undefined) throw new MetadataError('a transaction begins while one is open')
+      const unfenced = [...this.brokers()].flatMap(({ brokerId, fenced }) => (fenced ? [] : brokerId))
+      this.#unfenced.set('at-begin', unfenced)
       return this.#transactions.begin(offset)
     }
     if (begin === undefined) throw new MetadataError('a transaction ends while none is open')

@@ -86,7 +86,7 @@ function heartbeatNow(
   const answer: Decided = (refusal) => {
     // A delayed heartbeat may have unfenced the broker since. Then its session must expire, so that it is fenced again.
     const mayStop = refusal === undefined && next === 'shutdown-now'
-    if (mayStop && controller.state.broker(brokerId)?.fenced === true) sessions.end(brokerId, brokerEpoch)
+    if (mayStop && controller.state.staysFenced(brokerId)) sessions.end(brokerId, brokerEpoch)
     done(
       refusal !== undefined
         ? refused(refusal)

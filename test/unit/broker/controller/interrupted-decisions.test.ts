@@ -263,6 +263,24 @@ it('a partition that lost its leader before the ELR was enabled gets it back aft
 })
 
 describe('while a full disk blocks a transaction', () => {
+  it('a broker that may stop keeps its session if the abort unfences it', async () => {
+    const { brokerEpoch } = controller.state.broker(2)!
+    const rest = { currentMetadataOffset: 100, wantFence: false, offlineLogDirs: [], cordonedLogDirs: null }
+    controller.decide([{ type: 'RemoveTopicRecord', version: 0, topicId }], ignore)
+    for (const wantShutDown of [true, false])
+      heartbeat(controller, { brokerId: 2, brokerEpoch, wantShutDown, ...rest }, ignore)
+    const length = controller.options.settings.value('internal.metadata.batch.records')
+    const others = Array.from({ length }, () => ({ type: 'NoOpRecord', version: 0 }) as const)
+    controller.decide([registrationChange(controller.state.broker(2)!, { fenced: FENCE }), ...others], ignore)
+    quorum.isFull = true
+    await pass(10)
+    quorum.isFull = false
+    await pass(1500)
+    expect(controller.state.broker(2)?.fenced).toBe(false)
+    await pass(10_000)
+    expect(controller.state.broker(2)?.fenced).toBe(true)
+  })
+
   it.each([
     ['of the current registration keeps its broker unfenced', 0, [2, 2, 2]],
     ['of an earlier registration does not', -1, [-1, -1, -1]],
