@@ -95,7 +95,9 @@ function elect(controller: Controller, name: string, index: number, electionType
     return new Refusal(errorCode.ELECTION_NOT_NEEDED, 'Leader election not needed for topic partition.')
   }
   const change = changesOfTopic(controller, name)(partition, { election: isPreferred ? 'preferred' : 'unclean' })
-  if (change !== undefined) return change
+  // A change may elect nobody, for example if it only clears the ELR after that feature was disabled.
+  const wanted = (change?.replicas ?? partition.replicas).slice(0, isPreferred ? 1 : undefined)
+  if (change !== undefined && wanted.includes(change.leader)) return change
   return isPreferred
     ? new Refusal(errorCode.PREFERRED_LEADER_NOT_AVAILABLE, 'The preferred leader was not available.')
     : new Refusal(errorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE, 'Eligible topic partition leaders are not available.')

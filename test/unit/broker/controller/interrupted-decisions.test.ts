@@ -3,6 +3,7 @@ import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts
 import { registerBroker, unregisterBroker } from '../../../../src/broker/controller/brokers.ts'
 import { Controller } from '../../../../src/broker/controller/controller.ts'
 import { heartbeat } from '../../../../src/broker/controller/heartbeats.ts'
+import { electLeaders } from '../../../../src/broker/controller/partitions/elections.ts'
 import { fenceBrokers, pursue, unfenceBroker } from '../../../../src/broker/controller/partitions/leaders.ts'
 import {
   FENCE,
@@ -16,7 +17,8 @@ import { REGISTERED_FEATURES } from '../../../../src/broker/metadata/features.ts
 import { Observer } from '../../../../src/broker/observe/observer.ts'
 import { ScriptedQuorum } from '../../../../src/properties/fixtures/scripted-quorum.ts'
 import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
-import { errorName } from '../../../../src/protocol/errors.ts'
+import { ELECTION_TYPE } from '../../../../src/protocol/constants.ts'
+import { errorCode, errorName } from '../../../../src/protocol/errors.ts'
 import { silentTrace } from '../../../../src/world/trace.ts'
 import { newTopic, uuidOf } from './controller-fixture.ts'
 
@@ -110,6 +112,19 @@ describe('between the slices of a change', () => {
     expect(leaders()).toEqual([-1, 2, 2])
     await pass(10)
     expect(controller.state.broker(2)?.fenced).toBe(true)
+  })
+
+  it.each([
+    ['preferred', errorCode.PREFERRED_LEADER_NOT_AVAILABLE],
+    ['unclean', errorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE],
+  ] as const)('an election (%s) that would only clear the last known ELR fails', async (type, code) => {
+    fenceBrokers(controller, [2], ignore)
+    controller.decide([partitionChange(controller.state.partition(topicId, 0)!, { lastKnownElr: [2] })], ignore)
+    const responses: unknown[] = []
+    const elections = { electionType: ELECTION_TYPE[type], targets: [{ topic: 'orders', partitions: [0] }] }
+    electLeaders(controller, elections, (outcomes) => responses.push(outcomes))
+    await pass(10)
+    expect(responses).toMatchObject([[{ partitionResult: [{ errorCode: code }] }]])
   })
 
   it('a broker that has registered again is elected, although the fencing of its old process has slices left', async () => {
