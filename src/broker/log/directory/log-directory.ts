@@ -197,20 +197,30 @@ export class LogDirectory {
     return log
   }
 
-  /** Creates the directory and the empty log of a partition. @throws {DiskError} */
+  /**
+   * Creates the directory and the empty log of a partition.
+   * @throws {DiskError} without leaving a file open. The directory may remain, and the next attempt uses it.
+   */
   create(directory: string, topicId: Uuid, config: LogConfig): PartitionLog {
     const { world, observer, rules, room } = this.#options
     assert(!this.isTaken(directory), 'a partition has one log')
     if (directory !== METADATA_PARTITION) room?.admit(directory)
     world.disk.makeDirectory(directory)
     const metadata = writeTopicId(world, directory, topicId)
+    let segment: Segment
+    try {
+      segment = new Segment(world, directory, 0, config)
+    } catch (error) {
+      metadata.close()
+      throw error
+    }
     const log = new PartitionLog({
       world,
       observer,
       rules,
       directory,
       config,
-      segments: [new Segment(world, directory, 0, config)],
+      segments: [segment],
       startOffset: 0,
       cleanedTo: 0,
       producers: new ProducerState(rules),

@@ -293,6 +293,21 @@ describe('directories of partitions', () => {
     ])
   })
 
+  it.for(['partition.metadata', '.log', '.index', '.timeindex'])(
+    'can be created again and removed after the disk had no room for %s',
+    async (file) => {
+      const directory = await machine.run(start())
+      const { disk } = machine.node
+      disk.injector = ({ kind, path }) => (kind === 'create' && path.endsWith(file) ? { kind: 'full' } : undefined)
+      expect(() => directory.create('orders-0', topicId, config)).toThrow(/no space/)
+      expect([...disk.openFiles].map(({ path }) => path).filter((path) => path.startsWith('orders-0'))).toEqual([])
+      disk.injector = undefined
+      directory.remove(directory.create('orders-0', topicId, config), 0, () => undefined)
+      await machine.runAll()
+      expect(machine.names('').filter((name) => name.startsWith('orders-0'))).toEqual([])
+    },
+  )
+
   it('are removed without syncing their remaining files, so that the name is soon free again', async () => {
     const directory = await machine.run(start())
     const log = directory.create('orders-0', topicId, config)
