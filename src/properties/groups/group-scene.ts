@@ -50,6 +50,9 @@ export const usualSubscription: Subscription = {
 /** Each rebalance renews the session of an absent static member, so these rounds take longer than both. */
 const REFRESH_ROUNDS = 15
 const SETTLING_ROUNDS_MAX = 60
+const ROUND_MS = 200
+/** Without faults, a response that waits only for a commit arrives within this time. */
+const RESPONSE_MS = 10
 const TOLD = /^(Coordinator|Member|Rebalance|Generation|GroupConverted|OffsetsExpired|Response$)/
 
 export class GroupScene {
@@ -151,7 +154,7 @@ export class GroupScene {
     for (const member of this.running)
       if (member instanceof ConsumerMember && member.mayBeMisrepresented) member.loseResponse()
     for (let round = 1; ; round++) {
-      this.pollAll(200)
+      this.#pollPromptly()
       const problem = this.#unsettled()
       // A group cannot make progress if its records exceed the size of a batch. The warning is not repeated, so any earlier one counts.
       const isTooLarge = broker.problems.some((line) => line.includes('max.message.bytes'))
@@ -159,7 +162,7 @@ export class GroupScene {
       if (problem === undefined || isTooLarge) return
       ensure(
         round < SETTLING_ROUNDS_MAX,
-        `after ${round * 200} ms without faults, ${problem}`,
+        `after ${round * ROUND_MS} ms without faults, ${problem}`,
         'the rebalances end, and each subscribed partition has one owner',
       )
       // The leader of a classic group refreshes its metadata, and rejoins if the assignment may be out of date.
@@ -170,6 +173,16 @@ export class GroupScene {
       if (needsJoin && this.surprises.assigned < this.surprises.all && round % REFRESH_ROUNDS === 0)
         for (const member of this.running) member.subscribe(member.subscription)
     }
+  }
+
+  /**
+   * One round of `settle`. As in Kafka, a consumer group keeps the deadline for SyncGroup running after it has refused one. A member that
+   * waited a round before it rejoined could miss that deadline in every rebalance.
+   */
+  #pollPromptly(): void {
+    this.pollAll(RESPONSE_MS)
+    for (const member of this.members) if (member instanceof ClassicMember) member.rejoinIfRefused()
+    this.broker.pass(ROUND_MS - RESPONSE_MS)
   }
 
   #unsettled(): string | undefined {
