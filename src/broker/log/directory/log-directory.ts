@@ -66,6 +66,8 @@ export class LogDirectory {
   readonly #logs = new Map<string, PartitionLog>()
   /** The names of the logs that exist or are still being removed, by `keyOf`. */
   readonly #holders = new Map<string, string>()
+  /** The directories that failed creations have left behind, by `keyOf`. */
+  readonly #unfinished = new Map<string, string>()
   readonly #isClean: boolean
   readonly #checkpoints: LogCheckpoints
   readonly #removal: LogRemoval
@@ -205,7 +207,7 @@ export class LogDirectory {
     const { world, observer, rules, room } = this.#options
     assert(!this.isTaken(directory), 'a partition has one log')
     if (directory !== METADATA_PARTITION) room?.admit(directory)
-    world.disk.makeDirectory(directory)
+    this.#makeDirectory(directory)
     const metadata = writeTopicId(world, directory, topicId)
     let segment: Segment
     try {
@@ -230,7 +232,20 @@ export class LogDirectory {
       onFailed: (error) => this.fail(error),
       checkpoint: (done, sufficient) => this.#checkpointFor(directory, sufficient, done),
     })
+    this.#unfinished.delete(this.keyOf(directory))
     return this.#hold(log)
+  }
+
+  #makeDirectory(directory: string): void {
+    const key = this.keyOf(directory)
+    const leftover = this.#unfinished.get(key)
+    // A directory keeps its spelling, so the next start would not find the new log in it.
+    if (leftover !== undefined && leftover !== directory) {
+      this.setAside(leftover)
+      this.#unfinished.delete(key)
+    }
+    this.#options.world.disk.makeDirectory(directory)
+    this.#unfinished.set(key, directory)
   }
 
   /** Creates the cleaner for this directory, without starting it. */

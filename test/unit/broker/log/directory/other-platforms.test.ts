@@ -33,6 +33,20 @@ describe('topics whose names differ only in case', () => {
     ])
   })
 
+  it('do not inherit the directory of a log that a full disk left unfinished', async () => {
+    const cluster = await onWindows()
+    cluster.machines.node(1).disk.injector = ({ kind, path }) =>
+      kind === 'create' && path.startsWith('Orders-0/') ? { kind: 'full' } : undefined
+    await create(cluster, 'Orders')
+    await cluster.run(cluster.client.deleteTopics(['Orders']))
+    await cluster.pass(5000)
+    await cluster.create('orders', 1)
+    await cluster.run(cluster.client.producer().send({ topic: 'orders', value: 'placed' }))
+    cluster.end(1, 'kill')
+    await cluster.restart(1)
+    expect(cluster.partition(1)?.log.endOffset).toBe(1)
+  })
+
   it('never share a directory if only the broker has such a disk', async () => {
     const cluster = await BrokerCluster.start({
       brokers: 2,
