@@ -91,6 +91,18 @@ export class LogAppender {
     return this.#append(batch, { nowMs, timestamp: -1, transactionVersion: 0 }, config)
   }
 
+  /** Starts the flush that records that the log may have gaps, unless that has been done. */
+  prepareGap(): DiskError | undefined {
+    if (this.#access.failure !== undefined || this.#flusher.hasGaps) return this.#access.failure
+    try {
+      this.#flusher.allowGaps()
+    } catch (error) {
+      return this.#access.failedWith(error)
+    }
+    this.#flush()
+    return undefined
+  }
+
   get #endOffset(): number {
     return this.#segments.active.endOffset
   }

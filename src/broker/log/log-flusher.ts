@@ -24,6 +24,9 @@ const RETRY_US = 1_000_000
 /** A `flush.ms` of a year or more means never. */
 const NEVER_MS = 31_536_000_000
 
+/** Whether the cleaner's checkpoint says that the offsets may have gaps. If it is `unrecorded`, the next flush writes that. */
+export type GapNote = 'none' | 'unrecorded' | 'recorded'
+
 interface FlushRequest {
   readonly target: number
   readonly done: () => void
@@ -56,8 +59,7 @@ export class LogFlusher {
   #epochsDirty: boolean
   #entriesDirty: boolean
   #directoryDirty: boolean
-  /** Whether the cleaner's checkpoint says that the offsets may have gaps. */
-  #gaps: 'none' | 'unrecorded' | 'recorded'
+  #gaps: GapNote
 
   constructor(parts: LogParts) {
     this.#parts = parts
@@ -93,6 +95,10 @@ export class LogFlusher {
 
   get hasGaps(): boolean {
     return this.#gaps !== 'none'
+  }
+
+  get gaps(): GapNote {
+    return this.#gaps
   }
 
   /**
@@ -222,6 +228,7 @@ export class LogFlusher {
     const smallFiles = this.#smallFiles
     this.#smallFiles = []
     const finished = [...this.#finished]
+    const recordsGaps = this.#gaps === 'unrecorded'
     const work = this.#work(target, [...this.#indexFiles(finished), ...smallFiles])
     runFlush(this.#parts.rules.flushSteps, work, this.#isStopped, (error) => {
       this.#underWay = false
@@ -229,6 +236,8 @@ export class LogFlusher {
       for (const file of smallFiles) file.close()
       if (error !== undefined) return this.#parts.onFailed(error)
       this.#isCompleting = true
+      // This changes only now, because the listener must wake a follower that waits for it.
+      if (recordsGaps && !this.#isAbandoned) this.#gaps = 'recorded'
       if (!this.#isAbandoned) this.#flushed(target, finished)
       for (const request of requests) request.done()
       this.#listener()
@@ -290,7 +299,6 @@ export class LogFlusher {
     checkpoint((error) => {
       if (error?.code === 'FULL')
         return void world.clock.setTimer(retryPauseUs(world, RETRY_US), () => this.#recordGaps(done, next))
-      if (error === undefined) this.#gaps = 'recorded'
       if (error === undefined && next !== undefined) next(done)
       else done(error)
     })

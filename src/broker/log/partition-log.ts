@@ -14,6 +14,7 @@
 
 import { batchProducerId } from '../../protocol/record-batch.ts'
 import { assert } from '../../world/assert.ts'
+import type { DiskError } from '../../world/disk.ts'
 import { promised } from '../../world/promises.ts'
 import type { LogConfig } from '../config/topic-settings.ts'
 import type { LeaderEpochs } from './leader-epochs.ts'
@@ -21,7 +22,7 @@ import { LogAccess } from './log-access.ts'
 import { type AppendResult, LogAppender, type WriteResult } from './log-appender.ts'
 import { LogCompaction } from './log-compaction.ts'
 import { LogDamage } from './log-damage.ts'
-import { LogFlusher } from './log-flusher.ts'
+import { type GapNote, LogFlusher } from './log-flusher.ts'
 import { allowsGaps, type LogParts } from './log-parts.ts'
 import { LogTruncator } from './log-truncator.ts'
 import { type AbortedDone, findAborted } from './producers/aborted-transactions.ts'
@@ -174,6 +175,18 @@ export class PartitionLog {
     this.#checkIfEnabled()
   }
 
+  get gapNote(): GapNote {
+    return this.#flusher.gaps
+  }
+
+  /**
+   * Starts a flush after which `gapNote` is `recorded`. A follower waits for that before it copies its first gap, because after a
+   * power loss, recovery could not tell an unrecorded gap from a flipped bit in the base offset.
+   */
+  prepareGap(): DiskError | undefined {
+    return this.#appender.prepareGap()
+  }
+
   /**
    * Appends a batch from the leader with its offsets and epoch unchanged. It starts at the log end, or later if the
    * leader's log was compacted. The leader has already checked its producer.
@@ -258,7 +271,7 @@ export class PartitionLog {
     this.#flusher.flushTo(this.endOffset, done)
   }
 
-  /** Calls `listener` whenever `flushedEnd` has moved. */
+  /** Calls `listener` after every flush, even if `flushedEnd` has not moved. */
   onFlushed(listener: () => void): void {
     this.#flusher.onFlushed(listener)
   }

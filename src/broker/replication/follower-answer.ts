@@ -120,6 +120,8 @@ function appendAll(
       partition.asFollower.truncate({ beginAt: baseOffset, first: records.slice(at, at + size) })
       return undefined
     }
+    // The batch is fetched again once recovery would accept the gap before it.
+    if (baseOffset > log.endOffset && log.gapNote !== 'recorded') return log.prepareGap()?.message
     const error = partition.asFollower.append(records.subarray(at, at + size))
     if (error !== undefined) return error.message
   }

@@ -62,7 +62,7 @@ export class PartitionFollower {
   /** The position of the next fetch. Undefined if there is no leader or the log is not ready. */
   get fetchPosition(): FetchPosition | undefined {
     const log = this.#log
-    if (this.leaderId === undefined || this.isTruncating) return undefined
+    if (this.leaderId === undefined || this.isTruncating || log.gapNote === 'unrecorded') return undefined
     // Fetching at an offset confirms all earlier records, so any required flush must come first.
     if (this.#around.rules.vouchedEnd(log) < log.endOffset) return undefined
     return {
@@ -187,7 +187,7 @@ export class PartitionFollower {
     this.#truncation.postpone(events)
   }
 
-  /** Called when the log's flushed offset has advanced. */
+  /** Called after every flush of the log. */
   flushed(): void {
     const { role, listener } = this.#state
     if (role.kind !== 'follower') return

@@ -61,10 +61,24 @@ function take(answer: Partial<LeaderAnswer>, asked = partition.asFollower.fetchP
 }
 
 describe('a follower', () => {
-  it('appends batches unchanged, including gaps, and takes the high watermark up to its log end', () => {
+  it('appends batches unchanged, including gaps, and takes the high watermark up to its log end', async () => {
+    partition.log.prepareGap()
+    await machine.runAll()
     const records = joined([{ baseOffset: 0 }, { baseOffset: 5, values: ['a', 'b'] }])
     expect(take({ records, highWatermark: 100 })).toEqual({ kind: 'taken' })
     expect(partition).toMatchObject({ highWatermark: 7, log: { endOffset: 7 } })
+  })
+
+  it('copies its first gap only after recording it, because a power loss could make it look like a flipped bit', async () => {
+    partition.log.onFlushed(() => void reports.push('flushed'))
+    take({ records: joined([{ baseOffset: 0 }]) })
+    const records = joined([{ baseOffset: 3 }, { baseOffset: 6 }])
+    expect(take({ records })).toEqual({ kind: 'taken' })
+    expect([partition.log.endOffset, partition.asFollower.fetchPosition]).toEqual([1, undefined])
+    await machine.runAll()
+    expect(reports).toContain('flushed')
+    take({ records })
+    expect(partition.log.endOffset).toBe(7)
   })
 
   it('that must flush first takes the high watermark after its flush, because a session does not repeat it', async () => {
