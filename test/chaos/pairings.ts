@@ -106,6 +106,9 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
   'regressions/request-during-a-delivery': {
     patches: [{ file: 'broker/quorum/step-runner.ts', replace: 'queue.whileHeld(deliver)', by: 'deliver()' }],
   },
+  'regressions/retention-overtakes-the-cleaner': {
+    patches: [{ file: 'broker/log/cleaner/cleaning-round.ts', replace: 'isFileClosed(error)', by: 'false' }],
+  },
   'regressions/retry-after-a-restart': { mutant: 'kip-98-snapshot-keeps-one-batch' },
   'regressions/retry-at-a-leader-with-a-restarted-log': {
     patches: [

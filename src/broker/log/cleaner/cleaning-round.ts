@@ -4,14 +4,15 @@
  * later one supersedes.
  *
  * The round yields to other events between reads and after every `readBytes`, and each batch is a job for the world's lanes. If the
- * log is truncated, removed or no longer compacted meanwhile, the round is abandoned; finished groups remain. Source: Kafka's
- * `Cleaner`.
+ * log is truncated, removed or no longer compacted meanwhile, or if retention deletes a segment that the round still needs, the
+ * round is abandoned; finished groups remain. Source: Kafka's `Cleaner`.
  */
 
 import { ProtocolError } from '../../../protocol/protocol-error.ts'
 import { type BatchHeader, readBatchHeader } from '../../../protocol/record-batch.ts'
 import { assert } from '../../../world/assert.ts'
 import { CompressionError } from '../../../world/codecs.ts'
+import { DiskError } from '../../../world/disk.ts'
 import type { Job, JobCodecs } from '../../../world/lanes.ts'
 import { promised } from '../../../world/promises.ts'
 import type { Steps } from '../../../world/steps.ts'
@@ -80,8 +81,8 @@ export class CleaningRound {
     try {
       return await this.#clean()
     } catch (error) {
-      // The read failed because the log was removed and has closed its files.
-      if (error instanceof UncleanableError && this.#isAbandoned) return false
+      // A truncation, a removal or retention has taken the file away, which says nothing about the disk or the records.
+      if (error instanceof UncleanableError && (this.#isAbandoned || isFileClosed(error))) return false
       throw error
     }
   }
@@ -298,6 +299,10 @@ function* attempt(visit: Steps<boolean>): Steps<Visited> {
   } catch (error) {
     return { error }
   }
+}
+
+function isFileClosed({ cause }: UncleanableError): boolean {
+  return cause instanceof DiskError && cause.code === 'CLOSED'
 }
 
 /** Converts the error if it means that the records of the batch at `position` cannot be decoded. */

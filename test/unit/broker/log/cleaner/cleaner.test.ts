@@ -134,6 +134,24 @@ describe('the cleaner', () => {
     expect(lines.at(-1)).toMatch(/^orders-0 is no longer compacted, .*the disk reports an error/)
   })
 
+  it('reports nothing and goes on cleaning, however often retention deletes the segments of a round', async () => {
+    const cleaner = startCleaner({ 'log.cleaner.io.max.bytes.per.second': '100', 'log.cleaner.backoff.ms': '600000' })
+    for (let round = 1; round <= 12; round++) {
+      appendKeyed(log, ['a=1', 'a=2', 'a=3'])
+      await flush(machine, log)
+      cleaner.cleanNow(() => undefined)
+      // The cleaner has read the first segment and is throttled.
+      await pass(100)
+      log.moveStart(log.endOffset - 1)
+      log.removeBelow(log.startOffset)
+      await pass(2000)
+    }
+    expect([lines, failures, log.cleanedTo]).toEqual([[], [], 0])
+    appendKeyed(log, ['a=4', 'a=5'])
+    await pass(600_000)
+    expect(await valuesOf(machine, log)).toEqual(['4', '5'])
+  })
+
   it('tries again after a pause if the disk was full', async () => {
     startCleaner()
     appendKeyed(log, ['a=1', 'a=2', 'b=1'])
