@@ -152,8 +152,12 @@ function checkDeleted(fact: Responded<'DeleteTopics'>, model: Model): Outcome {
     }
     // The results of a malformed entry and of a well-formed one for the same topic cannot be distinguished.
     if (entries.some(isMalformed) && !entries.every(isMalformed)) return undefined
-    const code = responses.find((one) => (name === null ? one.topicId === topicId : one.name === name))?.errorCode
-    // As in Kafka, a repeated name is not resolved, so it does not collide with the id of its topic.
+    // As in Kafka, a repeated name is not resolved, so it does not collide with the id of its topic. The result for that id has the
+    // name too, but only the result for the name has no id.
+    const isRepeated = entries.some((other) => other !== entry && other.name === name)
+    const isOwn = (one: (typeof responses)[number]) =>
+      name === null ? one.topicId === topicId : one.name === name && (!isRepeated || one.topicId === topicId)
+    const code = responses.find(isOwn)?.errorCode
     const rivals = entries.filter(
       (one) => name !== null || !entries.some((two) => two !== one && one.name && two.name === one.name),
     )

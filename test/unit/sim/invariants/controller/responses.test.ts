@@ -141,16 +141,17 @@ describeCases(heartbeatResponses, create, [
 ])
 
 /** A request has the id of `orders`, and its name this often. Only the deletion by id succeeds. */
-function deleteById(cluster: ClusterScript, length: number): void {
+function deleteById(cluster: ClusterScript, length: number, codeByName: number = errorCode.INVALID_REQUEST): void {
   const byId = { name: null, topicId, errorCode: errorCode.NONE }
-  const byName = () => ({ name: 'orders', topicId: ZERO_UUID, errorCode: errorCode.INVALID_REQUEST })
+  const byName = () => ({ name: 'orders', topicId: ZERO_UUID, errorCode: codeByName })
   const topics = [byId, ...Array.from({ length }, byName)]
   const respond = cluster.ask(apis.deleteTopics, { topics, topicNames: [] })
   cluster.commitMetadata({ type: 'RemoveTopicRecord', version: 0, topicId })
-  respond({ responses: topics })
+  respond({ responses: topics.map((topic) => ({ ...topic, name: 'orders' })) })
 }
 
 describeCases(topicChanges, create, [
   ['a repeated name does not block the deletion of its topic by id', (it) => deleteById(it, 2), null],
+  ['the repeated name must still be refused', (it) => deleteById(it, 2, errorCode.NONE), 'topic orders returned NONE'],
   ['a single name does', (it) => deleteById(it, 1), 'the deletion of topic'],
 ])
