@@ -18,7 +18,9 @@ export interface OutboxOptions {
 
 export class Outbox {
   readonly #options: OutboxOptions
-  /** The number of EndQuorumEpoch requests that are still in flight. */
+  /** The turn of the latest resignation. Requests of an earlier one do not count, because they may be waiting for a timeout. */
+  #resignedTurn: number | undefined
+  /** The number of its EndQuorumEpoch requests that have not completed. */
   #pendingEndEpochs = 0
   #whenAcknowledged: () => void = () => undefined
 
@@ -29,12 +31,12 @@ export class Outbox {
   send(effect: Extract<Effect, { type: 'send' }>): void {
     const { turn, delayUs, request } = effect
     const { clock, isTurn } = this.#options
-    if (request.kind === 'end-epoch') this.#pendingEndEpochs++
+    if (request.kind === 'end-epoch') this.#countEndEpoch(turn)
     if (delayUs === 0) this.#sendNow(effect)
     else clock.setTimer(delayUs, () => isTurn(turn) && this.#sendNow(effect))
   }
 
-  /** Calls `done` when all EndQuorumEpoch requests have completed, or after `limitUs`. It may be called twice. */
+  /** Calls `done` when all requests of the latest resignation have completed, or after `limitUs`. It may be called twice. */
   whenAcknowledged(limitUs: number, done: () => void): void {
     const limit = this.#options.clock.setTimer(limitUs, done)
     this.#whenAcknowledged = () => {
@@ -43,11 +45,18 @@ export class Outbox {
     }
   }
 
+  #countEndEpoch(turn: number): void {
+    if (turn !== this.#resignedTurn) this.#pendingEndEpochs = 0
+    this.#resignedTurn = turn
+    this.#pendingEndEpochs++
+  }
+
   #sendNow({ to, turn, request }: Extract<Effect, { type: 'send' }>): void {
     const { send, post } = this.#options
     send(to, request, (answer) => {
       post({ type: 'answered', by: to, turn, request, answer })
-      if (request.kind === 'end-epoch' && --this.#pendingEndEpochs === 0) this.#whenAcknowledged()
+      const isCounted = request.kind === 'end-epoch' && turn === this.#resignedTurn
+      if (isCounted && --this.#pendingEndEpochs === 0) this.#whenAcknowledged()
     })
   }
 }

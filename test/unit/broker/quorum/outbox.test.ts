@@ -59,6 +59,21 @@ describe('Requests to voters', () => {
     expect(farewells).toBe(1)
   })
 
+  it.each([
+    ['stay unanswered', false],
+    ['fail meanwhile', true],
+  ])('of an earlier resignation do not count for a stopping leader if they %s', (_, fails) => {
+    const outbox = newOutbox()
+    let farewells = 0
+    outbox.send({ type: 'send', to: 2, turn: 1, delayUs: 0, request: END })
+    outbox.send({ type: 'send', to: 2, turn: 4, delayUs: 0, request: { ...END, epoch: 4 } })
+    outbox.whenAcknowledged(LIMIT_US, () => farewells++)
+    if (fails) sent[0]!.done(undefined)
+    expect(farewells).toBe(0)
+    sent[1]!.done(undefined)
+    expect(farewells).toBe(1)
+  })
+
   it('do not delay a stopping leader beyond its time limit', async () => {
     const outbox = newOutbox()
     let farewells = 0
