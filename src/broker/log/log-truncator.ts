@@ -112,7 +112,10 @@ export class LogTruncator {
 
   /** Must precede a truncation, because the next start trusts everything below the persisted recovery point. */
   async #lowerRecoveryPoint(offset: number): Promise<void> {
+    const isCleaned = offset < this.#log.compaction.cleanedTo
     this.#log.compaction.truncatedTo(offset)
+    // Between the recovery point and the cleaner's offset, a start would take a lost segment for the work of the cleaner.
+    if (isCleaned) await persistCheckpoints(this.#parts)
     this.#log.flusher.limitRecoveryPoint(offset)
     await persistCheckpoints(this.#parts)
   }

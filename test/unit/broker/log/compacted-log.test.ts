@@ -80,6 +80,23 @@ describe('recovery of a compacted log', () => {
     ])
   })
 
+  it("lowers the cleaner's offset before the recovery point, so that a crash in a truncation cannot hide a lost segment", async () => {
+    const checkpoints: (readonly [cleanedTo: number, recoveryPoint: number])[] = []
+    machine = new SimulatedMachine()
+    const cleaned = createLog(machine, settings, ({ cleanedTo, recoveryPoint }, done) => {
+      checkpoints.push([cleanedTo, recoveryPoint])
+      done(undefined)
+    })
+    replicate(cleaned, [{}, {}, {}])
+    await flush(machine, cleaned)
+    cleaned.cleaned(2)
+    await machine.run(cleaned.truncate(1))
+    expect(checkpoints.slice(-2)).toEqual([
+      [1, 3],
+      [1, 1],
+    ])
+  })
+
   it.each([
     ['first records are gone, or all of them', [0, 9], ['0 0', '2 1', '3 5'], ['0 0', '2 1', '3 5']],
     ['records are gone, and the log begins with a gap', [9], ['3 5'], ['3 5']],
