@@ -106,8 +106,7 @@ function problemOfRecord({ term, group, ...versions }: FactOf<'GroupWritten'>, {
         )
       if (before.initialized.includes(key) ? !after.initialized.includes(key) : wasBegun && !isListed(after))
         return `the state of ${queue.name} is forgotten`
-      const isDeleted =
-        before.deleting.includes(topic.id) && !after.mayHaveStateOf(topic.id) && wasInitialized(queue, 0, () => true)
+      const isDeleted = before.deleting.includes(topic.id) && !after.mayHaveStateOf(topic.id) && needsDeletion(queue)
       return (
         isDeleted &&
         !wasDeleted(queue) &&
@@ -115,6 +114,11 @@ function problemOfRecord({ term, group, ...versions }: FactOf<'GroupWritten'>, {
       )
     })
   })
+}
+
+/** A group cannot know of a state that a client creates for a partition which was added after the deletion began. */
+function needsDeletion(queue: Queue): boolean {
+  return queue.successesSince(0, 'initialize').some(({ call }) => call.isFromBroker || queue.recordedUs > 0)
 }
 
 /** A share coordinator of Apache Kafka deletes a state only for DeleteShareGroupState. */
