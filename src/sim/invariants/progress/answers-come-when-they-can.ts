@@ -88,6 +88,10 @@ export const answersComeWhenTheyCan = innerCheck<State>('L2 answers come when th
   SnapshotLoaded({ logs }, _, { nowUs }) {
     Object.assign(logs.of(METADATA_PARTITION), { changedUs: nowUs, installedUs: nowUs })
   },
+  // A truncation at the log end removes only an epoch without records, so no `LogTruncated` follows. A fetch in that epoch then fails.
+  StateEntered(state, fact, model) {
+    if (fact.state === 'truncating') changed(state, fact, model)
+  },
   LogTruncated: shortened,
   LogLoaded: shortened,
   LogBegunAnew: shortened,

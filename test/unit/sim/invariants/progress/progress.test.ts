@@ -61,6 +61,24 @@ describe('L2: a fetch that waits', () => {
     )
   })
 
+  test('may fail when a truncation removes only a leader epoch without records, and no later', () => {
+    const failedAfter = (ms: number, state: 'truncating' | 'cleaning', partition: string): readonly string[] => {
+      const broker = new TimedBroker()
+      broker.pass(1000)
+      const reply = broker.asked(apis.fetch, request)
+      broker.pass(200)
+      broker.event({ type: 'StateEntered', state, partition })
+      broker.pass(ms)
+      reply(answer({ errorCode: 1 }))
+      return broker.violations
+    }
+    const late = (ms: number) => [expect.stringContaining(`could have completed ${ms} ms earlier`)]
+    expect(failedAfter(0, 'truncating', 'orders-0')).toEqual([])
+    expect(failedAfter(100, 'truncating', 'orders-0')).toEqual(late(100))
+    expect(failedAfter(0, 'truncating', 'orders-1')).toEqual(late(200))
+    expect(failedAfter(0, 'cleaning', 'orders-0')).toEqual(late(200))
+  })
+
   test('may time out with an error while the removal of its deleted topic is queued', () => {
     const broker = new TimedBroker({}, { 'retention.ms': '-1' })
     const reply = broker.asked(apis.fetch, request)
