@@ -1,5 +1,6 @@
 /** Finds what a green run could hide: tests that were skipped, and features whose cases did not run. */
 
+import { existsSync } from 'node:fs'
 import type { ExpectedSkip } from './expected-skips.ts'
 import { type Case, parseCase } from './features.ts'
 import type { RecordedTest } from './recorder.ts'
@@ -41,9 +42,16 @@ export function missingCases(tests: readonly RecordedTest[], features: Cases): s
   )
 }
 
-/** The cases in the files that have run, for a run of only some parts. */
-export function casesOfRun(tests: readonly RecordedTest[], features: Cases): Cases {
+/** The cases in the files that have run, for a run of only some parts. A case may be in a quick or a slow file, so both must have run. */
+export function casesOfRun(
+  tests: readonly RecordedTest[],
+  features: Cases,
+  exists: (file: string) => boolean = existsSync,
+): Cases {
   const run = new Set(tests.map(({ file }) => file))
-  const isOfRun = (each: Case) => parseCase(each).files.some((file) => run.has(file))
+  const isOfRun = (each: Case) => {
+    const { files } = parseCase(each)
+    return files.some((file) => run.has(file)) && files.every((file) => run.has(file) || !exists(file))
+  }
   return Object.fromEntries(Object.entries(features).map(([feature, cases]) => [feature, cases.filter(isOfRun)]))
 }

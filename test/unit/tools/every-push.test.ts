@@ -72,6 +72,8 @@ test('a run of some parts must pass the cases of each file that it has run', () 
   const tests = [recorded('a.slow', 'it works', 'passed'), recorded('a.slow', 'it refuses', 'skipped')]
   const required = casesOfRun(tests, { sorting: ['a: works', 'a: refuses'], merging: ['b: works', 'b: refuses'] })
   expect(missingCases(tests, required)).toEqual(['sorting: no test "a: refuses" passed'])
+  // The case may be in the quick file, which has not run.
+  expect(casesOfRun(tests, { sorting: ['a: refuses'] }, () => true)).toEqual({ sorting: [] })
 })
 
 test('a skip is expected only with its file and its reason', () => {
