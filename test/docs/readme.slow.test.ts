@@ -164,6 +164,12 @@ test('a cluster, each node of it in a terminal of its own', async () => {
   await Promise.all(onFreePorts.map((line) => untilReady(line)))
 })
 
+test('the repair of a node that a setting locks out', async () => {
+  await toItsEnd('npx --no-install samsa format --dir data --cluster-id "$(npx --no-install samsa random-uuid)"')
+  for (const { line } of ofSamsa('drop-setting'))
+    expect(await toItsEnd(line)).toMatchObject({ code: 0, said: expect.stringContaining('At its next start') })
+})
+
 test('the commands of the course, on its starters', async () => {
   await toItsEnd('npx --no-install samsa course start class/ada')
   for (const { line } of readmeCommands().filter((each) => ofCourse.test(each.line))) {
@@ -191,6 +197,6 @@ test('every other command is an existing npm script, or npm ci', () => {
     ...Object.keys(scripts).flatMap((name) => [`npm ${name}`, `npm run ${name}`]),
   ]
   for (const line of [...others, ...inline]) expect(known).toContain(line.replace(/ -- .*/, ''))
-  const covered = [...short, ...['up', 'mirror', 'verify', 'registry'].flatMap(ofSamsa)]
+  const covered = [...short, ...['up', 'mirror', 'verify', 'registry', 'drop-setting'].flatMap(ofSamsa)]
   expect(ofSamsa('').filter((command) => !covered.includes(command))).toEqual([])
 })
