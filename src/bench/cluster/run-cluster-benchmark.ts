@@ -9,7 +9,7 @@ import type { WarmUpPlan } from '../rounds/warm-up.ts'
 import { adviceSweep } from '../sweeps/advice-sweep.ts'
 import { codecSweep } from '../sweeps/codec-sweep.ts'
 import { loadSweep } from '../sweeps/latency-sweep.ts'
-import { longRuns } from '../sweeps/long-run.ts'
+import { longRunCount, longRuns } from '../sweeps/long-run.ts'
 import { replicationSweep, USUAL_REPLICAS } from '../sweeps/replication-sweep.ts'
 import type { Sweep } from '../sweeps/sweep.ts'
 import { tailSweep } from '../sweeps/tail-sweep.ts'
@@ -89,14 +89,15 @@ async function measure(options: ClusterBenchmarkOptions, open: OpenTargets, dead
     warmUpPlans: warmUpPlans(all, targets),
     runs:
       runsOf(all, settings) +
-      targets.length * (Math.sign(settings.loadPercents.length) + Math.sign(settings.sustainMs)),
+      targets.length * Math.sign(settings.loadPercents.length) +
+      longRunCount(settings, targets),
     deadlineMs,
     further,
   })
   const throughput = sweeps.throughput.results()
   if (throughput.length === 0 && conditions.ranOutOfTime)
     session.failures.push('all runs: the time ended; give more --minutes')
-  progress.begin('sustaining', targets.length)
+  progress.begin('sustaining', longRunCount(settings, targets))
   const sustained = await longRuns(session, throughput, open.directory)
   const [one, other] = targets
   return {
@@ -138,9 +139,9 @@ function runsOf(sweeps: readonly Sweep<unknown>[], { repeats }: FullSettings): n
 
 /** The runs of the transactions with their first attempts, those that find the highest rate, and the long ones. */
 function otherRuns(settings: FullSettings, targets: readonly Target[]): number {
-  const { transactionRecords, loadPercents, repeats, sustainMs } = settings
-  const once = [transactionRecords.length, loadPercents.length, sustainMs].filter((amount) => amount > 0).length
-  return targets.length * (once + transactionRecords.length * repeats)
+  const { transactionRecords, loadPercents, repeats } = settings
+  const once = [transactionRecords.length, loadPercents.length].filter((amount) => amount > 0).length
+  return targets.length * (once + transactionRecords.length * repeats) + longRunCount(settings, targets)
 }
 
 function warmUpPlans(sweeps: readonly Sweep<unknown>[], compared: readonly Target[]): readonly WarmUpPlan[] {

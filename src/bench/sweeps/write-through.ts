@@ -36,3 +36,18 @@ export async function writeThrough(
   isSynced = (await syncing) && isSynced
   return { tookMs: nowMs() - beganMs, isSynced }
 }
+
+/**
+ * The order of the runs, and the share of the limits that each gets. Memory that the last run has freed can be several times faster
+ * to fill than other memory, above all in a virtual machine. So brokers that share a machine take turns, in which each follows
+ * itself as often as it follows another, and the very first turn does not count.
+ */
+export function turnsOf<Runner>(
+  runners: readonly Runner[],
+  sharesMachine: boolean,
+): { readonly order: readonly { readonly runner: Runner; readonly counts: boolean }[]; readonly share: number } {
+  if (!sharesMachine) return { order: runners.map((runner) => ({ runner, counts: true })), share: 1 }
+  const thereAndBack = [...runners, ...runners.toReversed()]
+  const order = [runners[0]!, ...thereAndBack, ...thereAndBack]
+  return { order: order.map((runner, at) => ({ runner, counts: at > 0 })), share: 1 / 5 }
+}

@@ -44,7 +44,7 @@ export function sustainedQuestion(benchmark: ClusterBenchmark): Question | undef
   ])
   const { sustainMs = 0, sustainBytesMax = 0 } = settings
   const note = [
-    `The sustained rate is one run of up to ${duration(sustainMs)} or ${rough(sustainBytesMax / 2 ** 30)} GiB, so it has no interval.`,
+    `The sustained rate is measured once, for up to ${duration(sustainMs)} or ${rough(sustainBytesMax / 2 ** 30)} GiB, so it has no interval.`,
     pairs.some(({ long }) => long.reachedDisk) &&
       'The log was synced meanwhile, and the time ended when all of it was on the disk.',
     pairs.some(({ long }) => !long.reachedDisk) &&

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { type WriteThrough, writeThrough } from '../../../../src/bench/sweeps/write-through.ts'
+import { turnsOf, type WriteThrough, writeThrough } from '../../../../src/bench/sweeps/write-through.ts'
 
 /** A broker and a disk with these rates in bytes per ms, behind a page cache without a limit. */
 async function through(broker: number, disk: number, changes: Partial<WriteThrough> = {}) {
@@ -55,4 +55,15 @@ test('it keeps its bound on space, and ends when it is interrupted', async () =>
 test('one sync that fails means that the disk was not seen', async () => {
   let syncs = 0
   expect((await through(100, 100, { sync: async () => ++syncs !== 3 })).isSynced).toBe(false)
+})
+
+test('brokers on one machine follow each other equally often, and stay within the limits', () => {
+  const { order, share } = turnsOf(['a', 'b'], true)
+  const pairs = order.flatMap(({ runner, counts }, at) => (counts ? order[at - 1]!.runner + runner : []))
+  expect(pairs.sort().join(' ')).toBe('aa aa ab ab ba ba bb bb')
+  expect(order.filter(({ runner }) => runner === 'a').length * share).toBe(1)
+})
+
+test('a remote broker gets one run with the whole limits, so that it can outgrow its page cache', () => {
+  expect(turnsOf(['a', 'b'], false)).toMatchObject({ order: [{ counts: true }, { counts: true }], share: 1 })
 })
