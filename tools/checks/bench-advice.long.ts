@@ -79,7 +79,7 @@ async function pageFor({ recordsPerSecond: rate, producers, partitions, keys }: 
 /** The defaults and the recommended settings of a client, as a reader sees them. */
 function promisesOf(page: string, client: string) {
   const texts = (html: string, tag: string) =>
-    [...html.matchAll(new RegExp(`<${tag}>(.*?)</${tag}>`, 'gs'))].map(([, text]) => text!)
+    [...html.matchAll(new RegExp(`<${tag}(?: [^>]*)?>(.*?)</${tag}>`, 'gs'))].map(([, text]) => text!)
   const part = new RegExp(`<h3>${client}.*?</div>`, 's').exec(page)?.[0] ?? ''
   const titles = texts(part, 'th')
   const blocks = ['', ...texts(part, 'pre')]
