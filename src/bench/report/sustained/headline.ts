@@ -77,7 +77,8 @@ function otherShareOf(steps: readonly CapacityStep[]): number {
 
 function figuresOf({ runs, curves, workload }: SustainedResult): readonly string[] {
   const all = [
-    ...runs.flatMap((run) => [...disruptionFigures(run), runFigures(run, workload)]),
+    ...runs.flatMap(disruptionFigures),
+    ...runs.map((run) => runFigures(run, workload)),
     ...curves.flatMap(curveFigures),
   ]
   return all.length > 0 ? all : ['Nothing was measured.']

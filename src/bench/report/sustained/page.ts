@@ -23,7 +23,7 @@ export function sustainedPage(stored: SustainedResult, draw: DrawValues): string
   const tables = sustainedTables(result).map(({ title, titles, rows }) => table(title, titles, rows))
   const phases = phaseTables(result).map(({ title, titles, rows }) => table(title, titles, rows, 'h3'))
   const parts = [
-    heading(findings, sustainedVerdict(result).causes.length > 0 || (result.runs.length === 1 && phases.length > 0)),
+    heading(findings, sustainedVerdict(result).causes.length > 0 ? 1 : phases.length || findings.length),
     warnings === '' ? '' : `<aside>${warnings}</aside>`,
     `<p class="soft">${prose(setupOf(result))}</p>`,
     events === '' ? '' : `<section class="trust"><h2>What happened?</h2>${events}${phases.join('')}</section>`,
@@ -50,9 +50,9 @@ function sentenceOf(line: string, { runs, curves }: SustainedResult): string {
   return line.slice(prefix.length).replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase())
 }
 
-/** If something went wrong or was disrupted, only the first finding is bold. */
-function heading(findings: readonly string[], hasTroubles: boolean): string {
-  const bold = hasTroubles ? findings.slice(0, 1) : findings
+/** Only the worst trouble is bold, or else what a disruption did to each cluster. */
+function heading(findings: readonly string[], boldCount: number): string {
+  const bold = findings.slice(0, boldCount)
   const others = findings.slice(bold.length)
   return `<h1>${bold.map(prose).join('<br>')}${others.length === 0 ? '' : ` <span>${others.map(prose).join('<br>')}</span>`}</h1>`
 }

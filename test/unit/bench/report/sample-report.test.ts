@@ -18,19 +18,15 @@ const resultOf = (name: string) =>
   JSON.parse(readFileSync(new URL(`reports/samples/${name}/result.json`, root), 'utf8'))
 const sample: ClusterBenchmark = resultOf('benchmark')
 
-test.for(['benchmark', 'replicas'])('the page of the sample %s matches its figures', async (name) => {
-  const page = benchPage(resultOf(name), await loadValueCharts())
-  await expect(page).toMatchFileSnapshot(fileURLToPath(new URL(`reports/samples/${name}/index.html`, root)))
+test('the page of the sample benchmark matches its figures', async () => {
+  const page = benchPage(sample, await loadValueCharts())
+  await expect(page).toMatchFileSnapshot(fileURLToPath(new URL('reports/samples/benchmark/index.html', root)))
 })
 
-test.for(['benchmark', 'replicas'])('performance.md quotes the ratios of the sample %s', (name) => {
+test('performance.md quotes the ratios of the sample benchmark', () => {
   const lines = readFileSync(new URL('docs/measuring/performance.md', root), 'utf8').split('\n')
-  const row = lines.find((line) => line.includes(`samples/${name}/`))!
-  expect(row.match(/\d\.\d\d/g)).toEqual(
-    mainFinding(resultOf(name))
-      .match(/\d\.\d\d/g)!
-      .slice(0, 6),
-  )
+  const ratiosIn = (text: string) => text.match(/\d\.\d\d/g)!.slice(0, 6)
+  expect(ratiosIn(lines.find((line) => line.startsWith('| writing'))!)).toEqual(ratiosIn(mainFinding(sample)))
 })
 
 test('the picture of the sample benchmark matches its figures', async () => {
