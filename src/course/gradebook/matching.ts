@@ -29,7 +29,6 @@ export function matcherOf(students: readonly Enrolled[]): (result: Result) => Ma
   )
   return ({ name, number, sender, files }) => {
     const aliased = [files, number, name, sender.name].map((text) => byAlias(squashed(text))).find(isSome) ?? []
-    if (aliased.length === 1) return { student: aliased[0]! }
     const numbered = byNumber(numberKey(number))
     // Moodle's ids are those of one assignment, and may equal those of Canvas's users by chance.
     const sent = [files.includes('_assignsubmission_') ? [] : byId(sender.id), byName(squashed(sender.name))]
@@ -38,8 +37,11 @@ export function matcherOf(students: readonly Enrolled[]): (result: Result) => Ma
     const plausible = named.filter((each) => number === '' || each.number === '' || numbered.includes(each))
     const evidence = [numbered, sent.find(isSome) ?? [], numbered.length > 0 ? named : plausible].filter(isSome)
     const found = evidence[0]?.filter((each) => evidence.every((some) => some.includes(each))) ?? []
-    if (found.length === 1) return { student: found[0]! }
-    const candidates = [...new Set([...evidence.flat(), ...named])].map(labelOf).join('; ')
+    // An alias settles a doubt. A path such as `attempts.txt` may recur in a submission that is clearly another student's.
+    const isClear = found.length === 1 && numbered.length > 0 && evidence.length > 1
+    const [student, other] = aliased.length === 1 ? new Set([...aliased, ...(isClear ? found : [])]) : found
+    if (student !== undefined && other === undefined) return { student }
+    const candidates = [...new Set([...aliased, ...evidence.flat(), ...named])].map(labelOf).join('; ')
     if (candidates === '') return { problem: unknown }
     return {
       problem: inBoth(

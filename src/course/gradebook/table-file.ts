@@ -24,11 +24,14 @@ export function tableIn(
       .parseRows(text)
       .map((cells, index) => ({ number: index + 1, cells: cells.map(plain) }))
     const at = rows.slice(0, TITLE_ROWS_MAX).findIndex(({ cells }) => isHeader(cells))
-    return at < 0 ? [] : { header: rows[at]!.cells, rows: rows.slice(at + 1) }
+    return at < 0 ? [] : { delimiter, header: rows[at]!.cells, rows: rows.slice(at + 1) }
   })
   const [widest] = candidates.sort((one, other) => other.header.length - one.header.length)
   if (widest === undefined) return undefined
-  const { header } = widest
+  const { delimiter, header } = widest
+  const unclosed = lineOfUnclosedQuote(text, delimiter)
+  if (unclosed !== undefined)
+    throw new InvalidPaths(`${path}: a cell in line ${unclosed} has a quote that is not closed; close or remove it`)
   const rows = widest.rows.filter(({ cells }) => cells.some((cell) => cell !== ''))
   const odd = rows.find(({ cells }) => cells.slice(header.length).some((cell) => cell !== ''))
   if (odd !== undefined)
@@ -39,6 +42,15 @@ export function tableIn(
     header,
     rows: rows.map(({ number, cells }) => ({ number, cells: header.map((_, index) => cells[index] ?? '') })),
   }
+}
+
+/** The parser would take all later rows for the text of that cell. */
+function lineOfUnclosedQuote(text: string, delimiter: string): number | undefined {
+  const border = `[${delimiter}\\r\\n]`
+  const quoted = new RegExp(`(?<=^|${border})"[^"]*(?:""[^"]*)*("(?=$|${border}))?`, 'g')
+  for (const { 1: end, index } of text.matchAll(quoted))
+    if (end === undefined) return text.slice(0, index).split(/\r\n?|\n/).length
+  return undefined
 }
 
 /** Undoes what keeps a cell text in a spreadsheet: `="0123"`, and an apostrophe before a formula or a number. */

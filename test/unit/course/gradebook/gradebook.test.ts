@@ -89,6 +89,12 @@ describe('a submission', () => {
     expect(solvers('Kim', 'b/lab.txt', '', 'name,number,alias\nKim,1,\nKim,2,x|b/lab.txt')).toEqual(['2'])
   })
 
+  test("is not given to an alias if its name and number are clearly another student's", () => {
+    const roster = 'name,number,alias\nKim,1,lab.txt\nBob,2,'
+    expect(solvers('Bob', 'lab.txt', '2', roster)).toEqual(['unmatched'])
+    expect(solvers('Kim', 'lab.txt', '2', roster)).toEqual(['1'])
+  })
+
   test('has a Korean name in either order', () => {
     const roster = '성,이름,ID 번호\n김,민지,1\n이,수,2'
     expect(solvers('김민지', 'lab.txt', '', roster)).toEqual(['1'])
@@ -127,4 +133,13 @@ test.for([
   [LAB.replace('2,1,1', '2,5,1'), /row 2 has "5" for offsets 1; give 0 to 1 points/],
 ] as const)('grades that samsa cannot have written are refused: %#', ([text, message]) => {
   expect(() => resultsIn('grades.csv', text)).toThrow(message)
+})
+
+test.for(['"late\nBob,2,', '"late\n"Ray, Bob",2,'])('a quote that is not closed hides no later row: %j', (rest) => {
+  expect(() => rosterIn('roster.csv', `name,number,note\nAda,1,${rest}\n`)).toThrow('a cell in line 2 has a quote')
+})
+
+test('a closed cell may have quotes and line breaks, and a plain one a quote', () => {
+  const { students } = rosterIn('roster.csv', 'name,number,note\nAda,1,"a ""b"",\n""c"""\nBob,2,5" disk\nCy,3,""')
+  expect(students.map(({ name }) => name)).toEqual(['Ada', 'Bob', 'Cy'])
 })
