@@ -114,11 +114,13 @@ test('samsa grade runs the projects in folders and archives, and overlooks nobod
     ['my broker/src/broker.mjs', nodeBroker(wrongBrokers.find(({ stage }) => stage === 6)!.changes)],
   ] as const
   write('ada_2001_9001_project.zip', zipOf(files))
+  for (const [name, text] of files) write(name.replace('my broker', 'dan'), `${text}\n`)
   write('bob/samsa-broker.json', project)
   write('eve/broker.py', 'print(1)')
   expect(await samsa.run('grade', 'class', '--assignments', 'broker', '--csv', 'grades.csv')).toMatchObject({ code: 1 })
   const csv = readFileSync(samsa.path('grades.csv'), 'utf8')
-  expect(csv).toMatch(/my broker,50,10,10,10,10,10,0,"?broker 6: .*,ada,/)
+  expect(csv).toMatch(/my broker,50,10,10,10,10,10,0,"?identical to class.dan \(broker\) \| broker 6: .*,ada,/)
+  expect(csv).toMatch(/dan,50,.*identical to .*my broker/)
   expect(csv).toMatch(/bob,0,,,,,,,"?broker: The build exited with code 1.*Cannot find module/)
   expect(csv).toMatch(/eve,.*it has no samsa-broker.json/)
 })
