@@ -39,8 +39,9 @@ export function matcherOf(students: readonly Enrolled[]): (result: Result) => Ma
     const found = evidence[0]?.filter((each) => evidence.every((some) => some.includes(each))) ?? []
     // An alias settles a doubt. A path such as `attempts.txt` may recur in a submission that is clearly another student's.
     const isClear = found.length === 1 && numbered.length > 0 && evidence.length > 1
-    const [student, other] = aliased.length === 1 ? new Set([...aliased, ...(isClear ? found : [])]) : found
-    if (student !== undefined && other === undefined) return { student }
+    const isContradicted = isClear && found[0] !== aliased[0]
+    if (aliased.length === 1 && !isContradicted) return { student: aliased[0]! }
+    if (aliased.length !== 1 && found.length === 1) return { student: found[0]! }
     const candidates = [...new Set([...aliased, ...evidence.flat(), ...named])].map(labelOf).join('; ')
     if (candidates === '') return { problem: unknown }
     return {

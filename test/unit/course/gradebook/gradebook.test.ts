@@ -122,6 +122,7 @@ test.for([
   ['number,name\n1,"Ada\n2,Bob', /quote that is not closed/],
   ['name,number\nAda,20.240.001', /separators of thousands/],
   ['name,number\nAda,1\nTotal,3', /row 3 is a total/],
+  ['number,name\n1,"Ada\n2,Bob"', /has a line break in a name/],
   ['name,number\nAda,2.02412E+11', /a spreadsheet has rounded/],
 ] as const)('the roster %j is refused', ([text, message]) => {
   expect(() => rosterIn('roster.csv', text)).toThrow(message)
