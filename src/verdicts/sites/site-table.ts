@@ -19,12 +19,15 @@ export const siteFaults = {
   close: { words: 'close the connection', finds: 'clients that do not reconnect' },
   throttle: { words: 'throttle', finds: 'clients that do not resume after a quota' },
   'lose-retries': { words: 'lose the retries too', finds: 'errors that are taken to mean that nothing has happened' },
-  outage: { words: 'take down', finds: 'work that is dropped when a pool gives up' },
-  stop: { words: 'SIGTERM', finds: 'a shutdown that drops work' },
   'second-instance': { words: 'second instance', finds: 'mistakes in rebalances' },
   failover: { words: 'crash', finds: 'stale metadata, and commits that never recover' },
   error: { words: "Kafka's errors", finds: 'clients that give up silently' },
   race: { words: 'race', finds: 'lost updates, and checks that another writer overtakes' },
+  outage: { words: 'take down', finds: 'work that is dropped when the retries are used up' },
+  stop: { words: 'SIGTERM', finds: 'a shutdown that drops work' },
+  hang: { words: 'hang', finds: 'work that is dropped when a timeout ends' },
+  overtake: { words: 'overtake', finds: 'a commit that passes unfinished work' },
+  backlog: { words: 'kill in a backlog', finds: 'a batch that is committed before all of it is done' },
 } as const
 
 export type SiteFault = keyof typeof siteFaults

@@ -1,0 +1,25 @@
+/** How far a search has gone. A service can outlast any bound, so a pass states them. */
+
+import { counted, grouped } from '../../render/figures.ts'
+
+export interface Bounds {
+  /** The longest outage or hang that the service had to survive, in milliseconds; 0 if none was tried. */
+  readonly outageMs: number
+  /** The most records that waited in a topic at once; 0 if no backlog was tried. */
+  readonly backlogRecords: number
+  /** How long samsa looked for effects after the work, in milliseconds. */
+  readonly watchedMs: number
+}
+
+/** `Bounds: outages of up to 15 min, a backlog of 600 records, and effects up to 6 min after the work.` */
+export function boundsLine({ outageMs, backlogRecords, watchedMs }: Bounds): string {
+  const outages = outageMs === 0 ? 'no lasting outage' : `outages of up to ${spanOf(outageMs)}`
+  const backlog = backlogRecords === 0 ? 'no backlog' : `a backlog of ${counted(backlogRecords, 'record')}`
+  return `Bounds: ${outages}, ${backlog}, and effects up to ${spanOf(watchedMs)} after the work.`
+}
+
+/** Rounded down, because it is a promise. */
+function spanOf(ms: number): string {
+  if (ms >= 2 * 3_600_000) return `${grouped(Math.floor(ms / 3_600_000))} h`
+  return ms >= 2 * 60_000 ? `${Math.floor(ms / 60_000)} min` : `${Math.floor(ms / 1000)} s`
+}
