@@ -1,6 +1,6 @@
 /** Reads a user's YAML file. Each scalar except null stays the text that was written, so `1.10` and a long id keep their digits. */
 
-import { isScalar, LineCounter, type Node, parseDocument, type Scalar, visit, type YAMLMap } from 'yaml'
+import { isMap, isScalar, LineCounter, type Node, parseDocument, type Scalar, visit, type YAMLMap } from 'yaml'
 import { secrets } from '../real/secrets/secrets.ts'
 import { printable } from '../render/printable.ts'
 import { groupBy } from '../world/maps.ts'
@@ -12,6 +12,8 @@ interface YamlFile {
   readonly content: unknown
   /** The keys that occur again in their map. The last value wins. */
   readonly repeated: readonly { readonly name: string; readonly line: number }[]
+  /** The line of the last key of a path that the file has. Undefined if it lacks even the first. */
+  lineAt(path: readonly string[]): number | undefined
 }
 
 /** The usual causes of invalid YAML. */
@@ -65,8 +67,12 @@ export function readYamlFile(path: string, advice: string): YamlFile {
       secrets.learn(scalar.source!)
     },
   })
+  const lineAt = (path: readonly string[], node: unknown = document.contents): number | undefined => {
+    const pair = isMap(node) ? node.items.find(({ key }) => isScalar(key) && key.source === path[0]) : undefined
+    return pair && (lineAt(path.slice(1), pair.value) ?? lineOf(pair.key as Node))
+  }
   try {
-    return { content: document.toJS(), repeated }
+    return { content: document.toJS(), repeated, lineAt }
   } catch (cause) {
     throw refusal(messageOf(cause))
   }

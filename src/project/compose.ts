@@ -77,7 +77,7 @@ export function readCompose(folder: string, shell: Shell = process.env): Compose
 
 /** As `readCompose`, but no service is the project's own. @throws {ProjectError} */
 export function readComposeAround(folder: string): Compose | undefined {
-  const project = projectNear(folder, process.env)
+  const project = projectNear(folder, process.env, false)
   return project && new ServiceReader(project, undefined).read()
 }
 

@@ -8,6 +8,8 @@ import { filesIn, isFile, readText } from './project-files.ts'
 const UNDOES = /(^|[/.])(down|undo|rollback|revert)[/.]|(^|\/)U\d[\d._]*__[^/]*$/i
 /** Such a word may also be a part of a migration's title, as in `3_scale_down.sql`. */
 const MAY_UNDO = /(?<![a-z])(down|undo|rollback)(?![a-z])(?=[^/]*$)/i
+/** The line of a migration from which it undoes itself, for dbmate, node-pg-migrate and goose. */
+export const WAY_DOWN = /^--.*(migrate:down|down migration|goose down)/im
 const collator = new Intl.Collator('en', { numeric: true })
 
 /** In the order in which they run. The paths must have slashes. */

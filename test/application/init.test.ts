@@ -1,6 +1,8 @@
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { nodeHost } from '../../src/campaign/node-host.ts'
 import { Application } from '../../src/testing/simulated/application.ts'
+import { trySimulation, writeFirstSimulation } from '../../src/testing/simulated/init/first-simulation.ts'
 import { pathOfPackage } from '../support/applications/one-process.ts'
 import { enterProject, init } from './init-project.ts'
 
@@ -55,4 +57,29 @@ test('a sample goes to the route that accepts it, and the hosts and topics that 
 test('a service that cannot start gets its file, and the reason', async () => {
   enterProject({}, { 'index.js': "console.error('BANK is not set'); process.exit(1)" })
   expect((await init()).problem).toContain('BANK is not set')
+})
+
+test('a service that only produces is told its switch, and runs after that edit', async () => {
+  enterProject(
+    {},
+    {
+      '.env.example': 'KAFKA_ENABLED=false',
+      'orders.jsonl': '{"value": {"id": "o-{n}"}}',
+      'index.js': `const producer = new (require(${pathOfPackage('kafkajs')}).Kafka)({ brokers: ['localhost:9092'] }).producer()
+      require('http').createServer(async (request, response) => {
+        const [value] = await request.toArray()
+        if (process.env.KAFKA_ENABLED === 'true')
+          await producer.connect().then(() => producer.send({ topic: 'orders', messages: [{ value }] }))
+        response.end()
+      }).listen(4000)`,
+    },
+  )
+  const { problem, envOptions } = await init('POST /orders=orders.jsonl')
+  const line = Number(/Next: set KAFKA_ENABLED=true in `env` of service, in a.sim.mjs, line (\d+)/.exec(problem!)![1])
+  const lines = readFileSync('a.sim.mjs', 'utf8').split('\n')
+  writeFileSync('a.sim.mjs', lines.with(line - 1, lines[line - 1]!.replace('{}', '{ KAFKA_ENABLED: true }')).join('\n'))
+  expect((await trySimulation('a.sim.mjs', nodeHost())).size?.search.cells.length).toBeGreaterThan(0)
+  expect(envOptions).toBe('--env KAFKA_ENABLED=true')
+  await writeFirstSimulation({ file: 'b.sim.mjs', env: { KAFKA_ENABLED: 'true' } }, nodeHost())
+  expect(readFileSync('b.sim.mjs', 'utf8')).toContain("KAFKA_ENABLED: 'true'")
 })

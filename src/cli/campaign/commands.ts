@@ -9,6 +9,7 @@ import { provenanceOf } from '../provenance.ts'
 import { repeated } from '../service/edge-values.ts'
 import { addServiceOptions, testsService } from '../service/options.ts'
 import type { DemoOptions } from './demo.ts'
+import type { InitOptions } from './init.ts'
 import type { MergeOptions } from './merge.ts'
 import type { MutantsOptions } from './mutants.ts'
 import type { ReplayOptions } from './replay.ts'
@@ -34,17 +35,21 @@ export function addInit(program: Command, done: Done): void {
       'records or requests that the service gets, and their topic or route; may be repeated',
       repeated,
     )
-    .action(
-      async (
-        entry: string | undefined,
-        options: { readonly out?: string; readonly sample?: readonly string[] },
-        command: Command,
-      ) => {
-        const out = command.getOptionValueSource('out') === 'cli' ? options.out : undefined
-        const { init } = await import('./init.ts')
-        done(await init(entry, out, options.sample ?? []))
-      },
+    .option(
+      '--env <name=value>',
+      'a variable for the service, which wins over those of the project; may be repeated',
+      repeated,
     )
+    .option(
+      '--try',
+      'run the service without faults, and name the next thing that it lacks; it keeps a file that exists',
+    )
+    .action(async (entry: string | undefined, options: InitOptions, command: Command) => {
+      const out = command.getOptionValueSource('out') === 'cli' ? options.out : undefined
+      const chaos = program.commands.find((each) => each.name() === 'chaos')!
+      const { init } = await import('./init.ts')
+      done(await init(entry, { ...options, out }, chaos))
+    })
 }
 
 export function addChaos(program: Command, argv: readonly string[], done: Done): void {

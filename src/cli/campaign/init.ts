@@ -1,50 +1,107 @@
 /** `samsa init`: writes a first simulation file, and says whether it runs. A service in another language gets a file of services. */
 
+import { existsSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
+import type { Command } from 'commander'
 import { nodeHost } from '../../campaign/node-host.ts'
-import { givenSample } from '../../project/given-sample.ts'
+import { seedsByDefault } from '../../campaign/seed-choice.ts'
+import { type GivenSample, givenSample } from '../../project/given-sample.ts'
 import { isInOtherLanguage } from '../../project/programs/find-programs.ts'
 import { isFile } from '../../project/project-files.ts'
 import { CODE_FILE } from '../../project/settings/code-settings.ts'
+import type { Variables } from '../../project/variables.ts'
 import { samsaCommand } from '../../real/samsa-command.ts'
+import { secrets } from '../../real/secrets/secrets.ts'
 import { asTyped } from '../../real/shell.ts'
+import { counted, duration } from '../../render/figures.ts'
 import { printable } from '../../render/printable.ts'
 import { ApplicationError } from '../../testing/simulated/application-error.ts'
-import { writeFirstSimulation } from '../../testing/simulated/init/first-simulation.ts'
+import { type SearchSize, trySimulation, writeFirstSimulation } from '../../testing/simulated/init/first-simulation.ts'
 import { wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
 import { initServices } from '../service/init.ts'
 import { asUsage } from '../text-file.ts'
 
-export async function init(
-  entry: string | undefined,
-  out: string | undefined,
-  given: readonly string[],
-): Promise<ExitCode> {
-  const samples = given.map(givenSample)
+export interface InitOptions {
+  readonly out?: string | undefined
+  readonly sample?: readonly string[]
+  readonly env?: readonly string[]
+  readonly try?: boolean
+}
+
+export interface InitRequest {
+  readonly entry: string | undefined
+  /** It exists already only with `--try`. */
+  readonly file: string
+  readonly samples: readonly GivenSample[]
+  readonly env: Variables
+  readonly isTrying: boolean
+  /** The command that tries the file again. */
+  readonly again: string
+}
+
+const FILES = { simulation: 'service.sim.mjs', services: 'samsa-services.yaml' } as const
+
+/** @throws {CommandError} */
+export async function init(entry: string | undefined, options: InitOptions, chaos: Command): Promise<ExitCode> {
+  const { out, sample = [], env = [], try: isTrying = false } = options
   const folder = entry ?? '.'
   const isSimulation = /\.[cm]?[jt]s$/.test(out ?? '')
   if (isSimulation && CODE_FILE.test(folder) && isFile(folder))
     throw wrongUsage(`${entry} is no file of a Node service, so it cannot be simulated; give --out a YAML file`)
-  if (/\.ya?ml$/.test(out ?? '') || (!isSimulation && isInOtherLanguage(folder)))
-    return initServices(folder, out ?? 'samsa-services.yaml', samples)
-  const file = out ?? 'service.sim.mjs'
-  if (process.stderr.isTTY) process.stderr.write('Reading the project, and trying it in the simulator…\n')
-  const { findings, emptySample, problem } = await writeFirstSimulation({ entry, file, samples }, nodeHost()).catch(
-    (error: unknown) => {
-      throw error instanceof ApplicationError ? wrongUsage(error.message) : asUsage(error)
-    },
-  )
-  const command = `${samsaCommand()} chaos --app ${asTyped(file)}`
-  process.stdout.write(`Wrote ${file}.\n${findings.map((finding) => `  ${printable(finding)}\n`).join('')}`)
-  if (problem !== undefined)
+  const written = isTrying && out === undefined ? Object.values(FILES).filter(isFile) : []
+  const named = out ?? (written.length === 1 ? written[0] : undefined)
+  const isOfServices = /\.ya?ml$/.test(named ?? '') || (!/\.[cm]?[jt]s$/.test(named ?? '') && isInOtherLanguage(folder))
+  const usual = isOfServices ? FILES.services : FILES.simulation
+  const file = named ?? usual
+  const isAmbiguous = file !== usual || Object.values(FILES).some((other) => other !== file && isFile(other))
+  const again = `${samsaCommand()} init --try${isAmbiguous ? ` --out ${asTyped(file)}` : ''}`
+  if (existsSync(file) && (!isTrying || sample.length + env.length > 0))
     throw wrongUsage(
-      `${file} gives no verdict yet: ${problem}\nIf a package or a setting of the service is missing, add it, delete ${file}, and run init again. Otherwise change that file or the sample, and run: ${command}`,
+      `${file} exists already; remove it, or name another file with --out. To try it as it is, run: ${again}`,
     )
+  const request = { entry, file, samples: sample.map(givenSample), env: variablesOf(env), isTrying, again }
+  return await (isOfServices ? initServices(request, chaos) : initSimulation(request))
+}
+
+function variablesOf(settings: readonly string[]): Variables {
+  if (settings.some((each) => !/^[A-Za-z_][\w.-]*=/.test(each)))
+    throw wrongUsage('--env takes NAME=VALUE, such as KAFKA_ENABLED=true')
+  secrets.learnCommand(settings)
+  return Object.fromEntries(settings.map((each) => each.split(/=(.*)/s, 2)))
+}
+
+async function initSimulation(request: InitRequest): Promise<ExitCode> {
+  const { file, again } = request
+  const isNew = !existsSync(file)
+  if (process.stderr.isTTY) process.stderr.write('Reading the project, and trying it in the simulator…\n')
+  const { findings, emptySample, problem, isUnfed, envOptions, size } = await (isNew
+    ? writeFirstSimulation(request, nodeHost())
+    : trySimulation(file, nodeHost())
+  ).catch((error: unknown) => {
+    throw error instanceof ApplicationError ? wrongUsage(error.message) : asUsage(error)
+  })
+  const command = `${samsaCommand()} chaos --app ${asTyped(file)}`
+  if (isNew) process.stdout.write(`Wrote ${file}.\n${findings.map((finding) => `  ${printable(finding)}\n`).join('')}`)
+  const advice =
+    envOptions !== undefined
+      ? `init has seen no topic yet. So it is best to delete ${file}, and to run the same init with ${envOptions}`
+      : isUnfed
+        ? `After a change of the project, delete ${file}, and run init again. After a change of that file, also name the sample in its \`inputs\`, and run: ${again}`
+        : `After the change, run: ${again}`
+  if (problem !== undefined) throw wrongUsage(`${file} gives no verdict yet: ${problem}\n${advice}`)
   const next =
     emptySample === undefined
       ? 'It runs. To test it'
       : `Nothing can be tested until ${emptySample} has real input. Fill it in, and then`
+  if (size !== undefined) process.stdout.write(`${forecastOf(size)}\n`)
   process.stdout.write(`${next}${emptySample === undefined ? ',' : ''} run:\n  ${command}\n`)
   process.stdout.write(`In CI, where an incomplete result should fail too, run:\n  ${command} --strict\n`)
   return ExitCode.ok
+}
+
+function forecastOf({ search, runMs }: SearchSize): string {
+  const { cells, sites } = search
+  const ms = (seedsByDefault(1, search) * runMs) / availableParallelism()
+  return `The whole search tries ${counted(cells.length, 'fault')} at ${counted(sites.length, 'site')}, and will take about ${duration(Math.ceil(ms / 10_000) * 10_000)}.`
 }

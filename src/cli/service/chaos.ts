@@ -6,7 +6,7 @@ import { learnEnvFiles } from '../../real/secrets/env-files.ts'
 import { secrets } from '../../real/secrets/secrets.ts'
 import { asTyped } from '../../real/shell.ts'
 import type { Audience } from '../../testing/live/rounds/playing/audience.ts'
-import type { ServiceResult, ServiceTest } from '../../testing/live/rounds/service-test.ts'
+import type { ServiceTest } from '../../testing/live/rounds/service-test.ts'
 import { testService } from '../../testing/live/rounds/test-service.ts'
 import type { OutputOptions } from '../campaign/publish.ts'
 import { operatingFailure } from '../command-error.ts'
@@ -19,7 +19,7 @@ import type { ServiceOptions } from './options.ts'
 import { publish } from './publish.ts'
 import { repeatCommand } from './repeat-command.ts'
 import { LOG_FILE, ServiceLog } from './service-log.ts'
-import { readServicesFile } from './services-file.ts'
+import { testOfFile } from './services-file.ts'
 import { shardOf } from './shards.ts'
 import { Terminal } from './terminal.ts'
 import { programOf, serviceTestOf } from './test-plan.ts'
@@ -27,13 +27,10 @@ import { programOf, serviceTestOf } from './test-plan.ts'
 /** @throws {CommandError} */
 export async function chaos(command: Command, argv: readonly string[]): Promise<ExitCode> {
   const options = command.opts<ServiceOptions & OutputOptions>()
-  const test = await serviceTestOf(
-    options.services === undefined
-      ? { options, programs: [programOf(command.args, options)], cwd: process.cwd() }
-      : readServicesFile(options.services, command),
-  )
-  for (const program of test.programs) learnEnvFiles(program.cwd, program.command)
-  learnEnvFiles(test.cwd, [test.check ?? ''])
+  const test = await (options.services === undefined
+    ? serviceTestOf({ options, programs: [programOf(command.args, options)], cwd: process.cwd() })
+    : testOfFile(options.services, command))
+  learnSecrets(test)
   const suffix = test.shard === undefined ? '' : `-shard-${test.shard.index}-of-${test.shard.count}`
   const { report = `reports/chaos/service-${test.inputs[0] ?? test.outputs[0] ?? 'requests'}${suffix}` } = options
   const outputs = prepareOutputs(options, { defaultReport: report, reportParts: [LOG_FILE] })
@@ -48,7 +45,11 @@ export async function chaos(command: Command, argv: readonly string[]): Promise<
   const summaries = new Set(test.sources.flatMap(({ sample }) => sample.summary ?? []))
   if (summaries.size > 0) terminal.onNotice([...summaries].join('  '))
   const log = new ServiceLog()
-  const judged = await run(test, { ...terminal, onLine: log.add, commandOf: (id) => repeatCommand(command, argv, id) })
+  const judged = await interruptibly(testService, test, {
+    ...terminal,
+    onLine: log.add,
+    commandOf: (id) => repeatCommand(command, argv, id),
+  })
   const result = { ...secrets.hideInData(judged), verdict: judged.verdict }
   const shard = test.shard && shardOf(test, test.shard, result)
   return publish(result, {
@@ -61,11 +62,23 @@ export async function chaos(command: Command, argv: readonly string[]): Promise<
   })
 }
 
-async function run(test: ServiceTest, audience: Omit<Audience, 'interrupted'>): Promise<ServiceResult> {
+/** Those that the test's commands may load by themselves, and then print. */
+export function learnSecrets(test: ServiceTest): void {
+  for (const program of test.programs) learnEnvFiles(program.cwd, program.command)
+  learnEnvFiles(test.cwd, [test.check ?? ''])
+  for (const step of test.setup ?? []) if ('command' in step) learnEnvFiles(step.cwd, [step.command])
+}
+
+/** @throws {CommandError} */
+export async function interruptibly<T>(
+  run: (test: ServiceTest, audience: Audience) => Promise<T>,
+  test: ServiceTest,
+  audience: Omit<Audience, 'interrupted'>,
+): Promise<T> {
   const signals = ['SIGINT', 'SIGTERM', ...CONSOLE_SIGNALS] as const
   const interruption = new Interruption('stopping the service', { signals, repeatMs: 500 })
   try {
-    return await testService(test, { ...audience, interrupted: interruption.asked })
+    return await run(test, { ...audience, interrupted: interruption.asked })
   } catch (error) {
     throw error instanceof ClusterError ? operatingFailure(error.message, error) : error
   } finally {

@@ -44,6 +44,7 @@ export interface ServiceOptions extends FindingOptions {
   readonly keyFormat?: 'long' | 'int'
   readonly registry?: boolean
   readonly expect: 'at-least-once' | 'exactly-once'
+  readonly setup?: readonly string[]
   readonly check?: string
   readonly mayExit?: boolean
   readonly settle: number
@@ -91,6 +92,11 @@ export function addServiceOptions(chaos: Command): Command {
     .option(
       '--ignore <table[.column]>',
       'do not compare this table, topic, route, dependency or field; may be repeated',
+      repeated,
+    )
+    .option(
+      '--setup <command|file.sql>',
+      'a shell command, or SQL for PostgreSQL, that creates tables and rows before the service starts; may be repeated',
       repeated,
     )
     .option('--check <command>', 'a shell command that exits with 0 if the effects outside Kafka are right')

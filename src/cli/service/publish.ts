@@ -15,7 +15,7 @@ import { ExitCode } from '../exit-codes.ts'
 import type { Outputs } from '../outputs/outputs.ts'
 import { LOG_FILE, type ServiceLog } from './service-log.ts'
 
-const exitCodes: Readonly<Record<Verdict, ExitCode>> = {
+export const exitCodes: Readonly<Record<Verdict, ExitCode>> = {
   passed: ExitCode.ok,
   lost: ExitCode.promiseBroken,
   duplicated: ExitCode.promiseBroken,

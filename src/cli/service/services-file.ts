@@ -9,13 +9,14 @@ import { ProjectError } from '../../project/project-error.ts'
 import { SecretReader, secretNamesIn, withSecrets } from '../../project/settings/secret-references.ts'
 import { secrets } from '../../real/secrets/secrets.ts'
 import { printable } from '../../render/printable.ts'
-import type { ProgramSettings } from '../../testing/live/rounds/service-test.ts'
+import type { ProgramSettings, ServiceTest } from '../../testing/live/rounds/service-test.ts'
 import { isObject } from '../../world/checks.ts'
 import { didYouMean, similar } from '../../world/nearest-name.ts'
-import { wrongUsage } from '../command-error.ts'
+import { CommandError, wrongUsage } from '../command-error.ts'
 import { readYamlFile } from '../yaml-file.ts'
 import { isTyped, type ServiceOptions, serviceOptionsOf } from './options.ts'
-import { type GivenTest, programOf } from './test-plan.ts'
+import type { GivenSetup } from './setup-steps.ts'
+import { type GivenTest, programOf, serviceTestOf } from './test-plan.ts'
 
 const SERVICES_MAX = 16
 const OF_ONE_SERVICE = ['dependency', 'request', 'port']
@@ -35,15 +36,30 @@ const FORM = 'it needs services, each with a command, as in: services: { billing
 
 type Fields = Readonly<Record<string, unknown>>
 
+/** The test that a file describes. A mistake that only the options together show gets the line of the first that it names. @throws {CommandError} */
+export async function testOfFile(path: string, chaos: Command): Promise<ServiceTest> {
+  const given = readServicesFile(path, chaos)
+  return await serviceTestOf(given).catch((error: unknown) => {
+    if (!(error instanceof CommandError)) throw error
+    const named = [...error.message.matchAll(/(?<![\w-])--([a-z-]+)|\bthe (dependency) /g)].map(
+      ([, flag, word]) => flag ?? word!,
+    )
+    const ofSample = given.options.sample?.some((file) => error.message.includes(file)) ? ['sample'] : []
+    const places = [...named, ...ofSample].flatMap((field) =>
+      OF_ONE_SERVICE.includes(field) ? given.placeOf!('services') : given.placeOf!(field),
+    )
+    const place = places.find((each) => each !== path) ?? path
+    throw wrongUsage(`${error.message}\n${printable(`The options are fields of ${place}.`)}`)
+  })
+}
+
 /** Options on the command line replace those of the file. @throws {CommandError} */
 export function readServicesFile(path: string, chaos: Command): GivenTest {
-  const file = new ServicesFile(
-    path,
-    serviceOptionsOf(chaos).filter((option) => option.name() !== 'services'),
-  )
-  const { content, repeated } = readYamlFile(path, FORM)
+  const { content, repeated, lineAt } = readYamlFile(path, FORM)
+  const known = serviceOptionsOf(chaos).filter((option) => option.name() !== 'services')
+  const file = new ServicesFile(path, known, lineAt)
   if (repeated.length > 0) file.refuse(`line ${repeated[0]!.line} is not valid YAML (duplicate key)`)
-  const { services, secrets: references = {}, ...fields } = isObject(content) ? content : file.refuse(FORM)
+  const { services, secrets: references = {}, setup, ...fields } = isObject(content) ? content : file.refuse(FORM)
   const entries = Object.entries(isObject(services) ? services : {})
   if (entries.length === 0) file.refuse(FORM)
   if (entries.length > SERVICES_MAX) file.refuse(`it has ${entries.length} services; keep at most ${SERVICES_MAX}`)
@@ -59,7 +75,12 @@ export function readServicesFile(path: string, chaos: Command): GivenTest {
   const typed = file.options.filter((option) => isTyped(chaos, option)).map((option) => option.attributeName())
   const given = Object.entries(file.parsed(fields, '')).filter(([name]) => !typed.includes(name))
   const options = { ...chaos.opts<ServiceOptions>(), ...Object.fromEntries(given) }
-  return { options, programs, cwd: file.folder }
+  const steps = [
+    ...(typed.includes('setup') ? [] : file.setupOf(setup)),
+    ...programs.flatMap((program, at) => file.setupOf((entries[at]![1] as Fields)['setup'], program)),
+  ]
+  const placeOf = (...keys: readonly string[]) => (lineAt(keys) === undefined ? path : `${path}, line ${lineAt(keys)}`)
+  return { options, programs, setup: steps, placeOf, cwd: file.folder }
 }
 
 class ServicesFile {
@@ -68,8 +89,12 @@ class ServicesFile {
   readonly #path: string
   readonly #reader: SecretReader
   readonly #secrets = new Map<string, string>()
+  readonly #lineAt: (keys: readonly string[]) => number | undefined
+  /** The keys of the field that is being read. */
+  #keys: readonly string[] = []
 
-  constructor(path: string, options: readonly Option[]) {
+  constructor(path: string, options: readonly Option[], lineAt: (keys: readonly string[]) => number | undefined) {
+    this.#lineAt = lineAt
     this.folder = dirname(resolve(path))
     this.options = options
     this.#path = path
@@ -77,7 +102,16 @@ class ServicesFile {
   }
 
   refuse(problem: string): never {
-    throw wrongUsage(printable(`${this.#path}: ${problem}`))
+    const line = this.#lineAt(this.#keys)
+    throw wrongUsage(printable(`${this.#path}: ${problem}${line === undefined ? '' : ` (line ${line})`}`))
+  }
+
+  #at<T>(keys: readonly string[], read: () => T): T {
+    const outer = this.#keys
+    this.#keys = [...outer, ...keys]
+    const value = read()
+    this.#keys = outer
+    return value
   }
 
   #secretAt(reference: string, name: string): string | undefined {
@@ -94,6 +128,7 @@ class ServicesFile {
     if (!isObject(references))
       this.refuse('secrets must say where each is kept, as in: secrets: { db: .env#DB_PASSWORD }')
     for (const [name, reference] of Object.entries(references)) {
+      this.#keys = ['secrets', name]
       const value = this.#secretAt(this.#text(reference, `the secret ${name}`), name)
       if (value === undefined)
         this.refuse(
@@ -102,14 +137,19 @@ class ServicesFile {
       secrets.add(value)
       this.#secrets.set(name, value)
     }
+    this.#keys = []
   }
 
   programOf(name: string, service: unknown): ProgramSettings {
+    return this.#at(['services', name], () => this.#programOf(name, service))
+  }
+
+  #programOf(name: string, service: unknown): ProgramSettings {
     if (!/^[A-Za-z][\w-]{0,39}$/.test(name))
       this.refuse(`"${name}" cannot be the name of a service; use letters, digits, _ and -`)
-    const { command, cwd = '.', env = {}, polls = 'false', ...fields } = isObject(service) ? service : {}
+    const { command, cwd = '.', env = {}, polls = 'false', setup: _, ...fields } = isObject(service) ? service : {}
     const other = Object.keys(fields).find((field) => !OF_ONE_SERVICE.includes(field))
-    const known = ['command', 'cwd', 'env', ...OF_ONE_SERVICE, 'polls']
+    const known = ['command', 'cwd', 'env', ...OF_ONE_SERVICE, 'polls', 'setup']
     if (other !== undefined)
       this.refuse(
         `${name} has the unknown field ${other}${didYouMean(similar(other, known)) || `; it takes ${known.join(', ')}`}`,
@@ -133,9 +173,20 @@ class ServicesFile {
       polls: this.#isTrue(polls, `polls of ${name}`),
       cwd: resolve(this.folder, this.#text(cwd, `cwd of ${name}`)),
       env: Object.fromEntries(
-        variables.map(([key, value]) => [this.#text(key, `env of ${name}`), this.#text(value, `${key} of ${name}`)]),
+        variables.map(([key, value]) =>
+          this.#at(['env', key], () => [this.#text(key, `env of ${name}`), this.#text(value, `${key} of ${name}`)]),
+        ),
       ),
     }
+  }
+
+  setupOf(steps: unknown, program?: ProgramSettings): readonly GivenSetup[] {
+    const field = program === undefined ? 'setup' : `setup of ${program.name}`
+    return (steps === undefined ? [] : [steps].flat()).map((step) => ({
+      text: this.#at([...(program ? ['services', program.name!] : []), 'setup'], () => this.#text(step ?? '', field)),
+      folder: this.folder,
+      ...(program && { program }),
+    }))
   }
 
   /** The values by the names that commander gives them. `where` follows a field's name in messages. */
@@ -147,7 +198,7 @@ class ServicesFile {
         this.refuse(
           `unknown field ${name}${didYouMean(similar(name, [...names, 'services', 'secrets'])) || '; the fields are the options of samsa chaos'}`,
         )
-      return [option.attributeName(), this.#valueOf(option, value, name + where)]
+      return [option.attributeName(), this.#at([name], () => this.#valueOf(option, value, name + where))]
     })
     return Object.fromEntries(entries)
   }

@@ -10,11 +10,14 @@ import { readAcceptedFile } from './accepted-file.ts'
 import { checkSharedPorts } from './edge-values.ts'
 import { EXAMPLE, type ServiceOptions, TIME_DEFAULT_MS } from './options.ts'
 import { readSampleFiles } from './sample-file.ts'
+import { type GivenSetup, setupStepOf } from './setup-steps.ts'
 
 const PARTITIONS_MAX = 100
 
 /** What the command line and a file of services give. */
-export interface GivenTest {
+export interface GivenTest extends Pick<ServiceTest, 'placeOf'> {
+  /** The steps of a file. They follow those of `options`. */
+  readonly setup?: readonly GivenSetup[]
   readonly options: ServiceOptions
   readonly programs: readonly ProgramSettings[]
   /** The folder of the check. */
@@ -32,7 +35,8 @@ export function programOf(
 }
 
 /** @throws {CommandError} */
-export async function serviceTestOf({ options, programs, cwd }: GivenTest): Promise<ServiceTest> {
+export async function serviceTestOf(given: GivenTest): Promise<ServiceTest> {
+  const { options, programs, cwd, placeOf } = given
   const { expect, check, only, shard, ignore = [], checked = [], strict: isStrict = false } = options
   const isComplete = isStrict || options.complete === true
   const inputs = Object.keys(options.input ?? {})
@@ -69,6 +73,8 @@ export async function serviceTestOf({ options, programs, cwd }: GivenTest): Prom
   }
   return {
     programs,
+    setup: setupOf(given),
+    placeOf,
     inputs,
     sources: await sourcesOf(
       options,
@@ -95,6 +101,11 @@ export async function serviceTestOf({ options, programs, cwd }: GivenTest): Prom
     accepted: options.accepted === undefined ? [] : readAcceptedFile(options.accepted),
     mayExit: options.mayExit === true,
   }
+}
+
+function setupOf({ options, programs, setup = [] }: GivenTest): NonNullable<ServiceTest['setup']> {
+  const typed = (options.setup ?? []).map((text) => ({ text, folder: process.cwd() }))
+  return [...typed, ...setup].map((each) => setupStepOf(each, programs))
 }
 
 /** One file serves all targets. Otherwise the files go to the topics in order, and then to the routes. */

@@ -1,8 +1,8 @@
 /** Which files Compose reads if it is run in a folder, and with which variables. It honors `COMPOSE_FILE` and the other settings. */
 
-import { basename, delimiter, dirname, join, resolve } from 'node:path'
+import { basename, delimiter, dirname, join, relative, resolve, sep } from 'node:path'
 import { ProjectError } from '../project-error.ts'
-import { filesIn, foldersUpToRoot, isFile, portablePath, readText } from '../project-files.ts'
+import { filesBelow, filesIn, foldersUpToRoot, isFile, portablePath, readText } from '../project-files.ts'
 import { composeDocuments } from './documents.ts'
 import { missingFile, type Unit } from './merging.ts'
 import { ProjectVariables } from './project-variables.ts'
@@ -19,8 +19,11 @@ const SETTINGS = ['FILE', 'PATH_SEPARATOR', 'PROFILES', 'PROJECT_NAME', 'DISABLE
 /** Compose reads these only with `-f`. */
 const FOR_DEVELOPMENT = /^(docker-)?compose[.-](dev\w*|local)\.ya?ml$/
 
-/** Looks in a folder and in those above it, up to the root of the repository. @throws {ProjectError} */
-export function projectNear(folder: string, shell: Shell): Unit | undefined {
+const OF_OTHERS = /^(\.|(node_modules|vendor|venv|target|dist|docs?|examples?|samples?|e2e|fixtures)$)|(^|[-_])test/i
+const DEPTH_MAX = 3
+
+/** Looks in a folder and in those above it, up to the root of the repository, and then below it. @throws {ProjectError} */
+export function projectNear(folder: string, shell: Shell, looksBelow = true): Unit | undefined {
   // The shell's paths begin in the current folder.
   if (shell['COMPOSE_FILE']) return projectIn(resolve('.'), shell)
   const folders = foldersUpToRoot(folder).flatMap((above) => USUAL_FOLDERS.map((name) => join(above, name)))
@@ -30,7 +33,17 @@ export function projectNear(folder: string, shell: Shell): Unit | undefined {
     const main = filesIn(each).find((path) => FOR_DEVELOPMENT.test(basename(path)))
     if (main !== undefined) return unitOf([main], variablesIn(each, shell))
   }
-  return undefined
+  return looksBelow ? onlyProjectIn(folder, shell) : undefined
+}
+
+/** Several files in unusual places may be alternatives, so none of them is taken. Tests and examples have their own. */
+function onlyProjectIn(folder: string, shell: Shell): Unit | undefined {
+  const isSkipped = (path: string) =>
+    OF_OTHERS.test(basename(path)) || relative(folder, path).split(sep).length > DEPTH_MAX
+  const folders = new Set(
+    filesBelow(folder, isSkipped).flatMap((path) => (MAIN_FILES.includes(basename(path)) ? dirname(path) : [])),
+  )
+  return folders.size === 1 ? projectIn([...folders][0]!, shell) : undefined
 }
 
 /** The project whose first file this is, or else this file alone. @throws {ProjectError} */

@@ -17,6 +17,7 @@ export interface Configuration {
 }
 
 const ANNOTATED_DEFAULT = /"\\?\$\{([\w.-]+):([^"]*)\}"|name = "([\w.-]+)", defaultValue = "(.*)"/g
+const BARE_REFERENCE = /(?<!:)\$\{([A-Z][A-Z\d_]*)\}/g
 const FETCHES_SETTINGS =
   /AddRemoteProvider|hashicorp\/vault|\bimport hvac\b|get_secret_value\(SecretId|\/secretsmanager"/
 /** With these, viper takes a part of the file as it is. */
@@ -50,11 +51,14 @@ export function configurationOf(
     outer.get(name) || outer.get(name.replace(/\W/g, '_').toUpperCase()) || byName.get(name)?.value
   const fetcher = FETCHES_SETTINGS.exec(code)?.[0]
   return {
-    keys: keys.map((each) => ({
-      ...each,
+    keys: keys.map((each) => {
       // A key such as DB_URL may refer to the variable of that name.
-      value: resolved(each.value, (name) => (name === each.name ? outer.get(name) : lookUp(name)), each.file),
-    })),
+      const own = (name: string) => (name === each.name ? outer.get(name) : lookUp(name))
+      const unresolved = [...each.value.matchAll(BARE_REFERENCE)].flatMap(([, name]) =>
+        own(name!) === undefined ? name! : [],
+      )
+      return { ...each, value: resolved(each.value, own, each.file), ...(unresolved.length > 0 && { unresolved }) }
+    }),
     problems: [
       ...(ofFramework?.problems ?? []),
       ...read.flatMap(({ path, problem }) => (problem === undefined ? [] : unreadable(path, problem))),

@@ -3,7 +3,7 @@
  * one value is preferred. The others are kept too, because only the running program knows which one it takes.
  */
 
-import { basename, dirname, join } from 'node:path'
+import { basename, dirname, join, resolve } from 'node:path'
 import { type Compose, requireValues } from '../compose.ts'
 import { commandWords } from '../dockerfile.ts'
 import { envFileOrExample } from '../env-files/env-file.ts'
@@ -20,6 +20,8 @@ export interface ProgramSettings {
   readonly settings: readonly Setting[]
   /** The values that may be in effect instead of those, or beside them. */
   readonly alternatives: readonly Setting[]
+  /** The keys that refer to a variable which nothing sets. */
+  readonly incomplete: readonly Setting[]
   /** Its command without the last flags, which are among the settings. */
   readonly command: readonly string[]
   /** A clause for each place from which it may take settings that are unknown. */
@@ -35,6 +37,7 @@ const LOADS_USUAL_ENV_FILE = /quarkus|^pipenv$|^dotenv$|^--env-file|SetConfigTyp
 /** With these, a program takes the value of an env file even if the variable is set. */
 const PREFERS_ENV_FILE =
   /over(ride|write) ?= ?True|dotenv_values|dotenv\.(Overload|Read)\(|cleanenv\.ReadConfig\([^,)]*\.env/
+const AGENT = /(?:^|\s)-(?:javaagent|agentpath):([^\s=]+)/
 /** Variables that only fit a container. */
 const OF_CONTAINER =
   /^(PATH|HOME|LANG|LC_ALL|VIRTUAL_ENV|JAVA_\w+|(PYTHON|PIP_|UV_|POETRY_|CGO_|DEBIAN_)\w+|GO[A-Z\d]+)$/
@@ -86,6 +89,7 @@ export function programSettings(program: FoundProgram, tree: SourceTree, compose
       ...displaced,
       ...(isFileFirst ? others.map(fixed) : ofOtherFiles),
     ].map((each) => ({ ...each, isPassed: false, isAlternative: true })),
+    incomplete: own.filter(({ unresolved }) => unresolved !== undefined),
     command,
     problems: [...problems, ...unread, ...(service?.problem === undefined ? [] : [service.problem])],
   }
@@ -147,8 +151,13 @@ function passed(variables: Variables, file: string): readonly Setting[] {
   return Object.entries(variables).map(([name, value]) => ({ name, variable: name, value, file, isPassed: true }))
 }
 
-/** A path in a container becomes that of the project's file. */
+/** A path in a container becomes that of the project's file. An agent that is only in the image would keep Java from starting. */
 function onThisMachine(value: string, folder: string): string {
+  if (AGENT.test(value))
+    return value
+      .split(/\s+/)
+      .filter((word) => !AGENT.test(word) || isFile(resolve(folder, AGENT.exec(word)![1]!)))
+      .join(' ')
   if (!/^\/[\w./-]{1,200}$/.test(value)) return value
   return (
     value

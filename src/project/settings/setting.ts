@@ -22,6 +22,8 @@ export interface Setting {
   readonly quotedName?: string
   /** The name of the list of objects to which it belongs. A variable for one field replaces the whole list. */
   readonly list?: string | undefined
+  /** The variables to which its value refers without a default, and which nothing sets. */
+  readonly unresolved?: readonly string[]
   /** Whether it wins over variables, as an option of the JVM does. */
   readonly beatsVariables?: boolean
   /** Whether it is of a profile or a file that the project does not seem to choose. It may be in effect all the same. */

@@ -20,6 +20,7 @@ import { ApplicationError, CAN_BE_SIMULATED } from './application-error.ts'
 import { checkHealthy, NothingExpected } from './compare/healthy-runs.ts'
 import { type SearchOptions, searchOf } from './compare/site-search.ts'
 import { definedProfile, REHEARSAL_QUIET_MS } from './defined-profile.ts'
+import { nextStepOf } from './init/next-step.ts'
 import { INSERT } from './inputs/rows.ts'
 import { idleMistakes, type Mistake, START_IT } from './limits/idle-mistakes.ts'
 import type { Participation } from './limits/participation.ts'
@@ -58,21 +59,26 @@ export async function rehearse(
   )
   const mistake = mistakeIn(run, application) ?? (await idleMistakeIn(run, profile, application, host))
   const recorded = () => application.run(plan, host, { isRehearsal: true, record: true })
+  const nextStep = async (run: ApplicationRun) =>
+    (simulation.compare && (await nextStepOf(application, run))?.lines) || []
   if (mistake === undefined) {
     return await withSearch({ ...profile, ...accepted }, run, { application, host, only }).catch(
       async (error: unknown) => {
-        throw error instanceof ApplicationError
-          ? new ApplicationError([error.message, ...errorsIn(await recorded())].join('\n'))
-          : error
+        if (!(error instanceof ApplicationError)) throw error
+        const failed = await recorded()
+        const next = error.message.startsWith('NOT TESTED') ? await nextStep(failed) : []
+        throw new ApplicationError([error.message, ...errorsIn(failed), ...next].join('\n'))
       },
     )
   }
   const { message, process } = withItsCause(mistake, run.running.participation)
-  const log = process === undefined ? [] : logOf(process, await recorded())
+  const failed = mistake.isOfStandstill || process !== undefined ? await recorded() : undefined
+  const log = process === undefined ? [] : logOf(process, failed!)
+  const next = failed === undefined ? [] : await nextStep(failed)
   const topics = run.running.participation.describeMissingTopics().map((clause) => `${clause}.`)
   const warnings = run.warnings.lines.filter((line) => !line.includes(message))
   throw new ApplicationError(
-    [simulation.compare ? `NOT TESTED: ${message}` : message, ...log, ...topics, ...warnings].join('\n'),
+    [simulation.compare ? `NOT TESTED: ${message}` : message, ...log, ...topics, ...warnings, ...next].join('\n'),
   )
 }
 

@@ -5,7 +5,7 @@ import type { ComposeService, ServerKind } from '../../../project/compose.ts'
 import { CODE_FILE } from '../../../project/settings/code-settings.ts'
 import { type Setting, snakeCase } from '../../../project/settings/setting.ts'
 import { groupBy } from '../../../world/maps.ts'
-import { isLoopback, isNeverCalled, looksLikeHost } from './remote-hosts.ts'
+import { isLoopback, isNeverCalled, isOnlyLink, looksLikeHost } from './remote-hosts.ts'
 
 export interface NamedAddress {
   readonly setting: Setting
@@ -140,6 +140,7 @@ export function addressesOf(
       kind === 'other' &&
       (isOwn ||
         !isCertain ||
+        (setting.variable === undefined && isOnlyLink(name, setting.value)) ||
         (setting.variable === undefined && ONLY_SHOWN.test(`${name} ${basename(setting.file)} ${setting.value}`)))
     )
       return []

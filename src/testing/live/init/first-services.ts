@@ -8,16 +8,18 @@ import { namesJob } from '../../../project/programs/jobs.ts'
 import { ReachedCode } from '../../../project/programs/reached-code.ts'
 import { isInside, portablePath } from '../../../project/project-files.ts'
 import { CONFIG_FILE } from '../../../project/settings/config-files.ts'
+import { unsetIn } from '../../../project/settings/read-variables.ts'
+import type { Variables } from '../../../project/variables.ts'
 import { secrets } from '../../../real/secrets/secrets.ts'
 import { FileError } from '../../../record-files/file-error.ts'
 import { abridged } from '../../../render/figures.ts'
 import { namesDeadLetters } from '../../../verdicts/judge/telling-names.ts'
 import { getOrInsert, groupBy } from '../../../world/maps.ts'
-import { preparationsOf } from './preparations.ts'
+import { offeredSetup, preparationsOf } from './preparations.ts'
 import { freeMonitoringPorts } from './routes.ts'
-import { type Feed, feedsOf, readersOf, type Sample, schemasOf } from './sample-targets.ts'
+import { type Feed, feedsOf, readersOf, type Sample, schemasOf, withNamedReader } from './sample-targets.ts'
 import { SecretTable } from './secret-table.ts'
-import { type SwitchedOff, servicesText, WITHHELD_COMMAND } from './services-text.ts'
+import { OFFERED_SETUP, type SwitchedOff, servicesText, WITHHELD_COMMAND } from './services-text.ts'
 import { type Survey, surveyOf } from './survey.ts'
 import { Wiring } from './wiring.ts'
 
@@ -35,11 +37,17 @@ const NAMES_SHOWN = 10
 const SWITCHED_OFF_MAX = 16
 /** A reader of one partition would never get the inputs of another. */
 const READS_ONE_PARTITION = /ConsumePartition\([^,]*, 0|\bPartition: +0|assign\(.*, ?0\)/
+const EXACTLY_ONCE = /processing.guarantee.{0,80}exactly.once/i
 
-/** It takes the programs that begin in the file or folder `entry`. `file` is where the text will be written. @throws {FileError} */
-export function firstServices(entry: string, file: string, samples: readonly Sample[]): FirstServices {
+/** It takes the programs that begin in the file or folder `entry`. `file` is where the text will be written, and `env` has the user's own variables. @throws {FileError} */
+export function firstServices(
+  entry: string,
+  file: string,
+  samples: readonly Sample[],
+  env: Variables = {},
+): FirstServices {
   try {
-    return new Planner(resolve(entry), dirname(resolve(file)), samples).plan()
+    return new Planner(resolve(entry), dirname(resolve(file)), samples, env).plan()
   } catch (error) {
     if (!(error instanceof FileError)) throw error
     // What the compose file leaves empty may be the cause.
@@ -53,6 +61,7 @@ class Planner {
   readonly #compose: Compose
   /** The folder of the file. */
   readonly #home: string
+  readonly #env: Variables
   readonly #surveys: readonly Survey[]
   readonly #unchosen: readonly FoundProgram[]
   readonly #feeds: readonly Feed[]
@@ -62,7 +71,8 @@ class Planner {
   readonly #leftOut: { readonly name: string; readonly reason: string; readonly survey?: Survey }[] = []
   readonly #findings: string[] = []
 
-  constructor(entry: string, home: string, samples: readonly Sample[]) {
+  constructor(entry: string, home: string, samples: readonly Sample[], env: Variables) {
+    this.#env = env
     const folder = projectAround(entry)
     this.#tree = new SourceTree(folder)
     this.#compose = readCompose(folder)
@@ -72,7 +82,8 @@ class Planner {
     const unchosen = new Set(this.#unchosen)
     const chosen = all.filter((program) => !unchosen.has(program))
     const code = folder !== entry && chosen.length === 1 ? undefined : new ReachedCode(this.#tree)
-    this.#surveys = withoutParts(chosen.map((program) => this.#surveyOf(program, code?.of(program))))
+    const surveys = withoutParts(chosen.map((program) => this.#surveyOf(program, code?.of(program))))
+    this.#surveys = withNamedReader(surveys, samples)
     if (!this.#surveys.some(({ role }) => role !== undefined))
       throw new FileError(
         "no program that uses Kafka was found; run init in the service's folder, or give its command, as in: samsa chaos --input orders --discover -- COMMAND",
@@ -104,12 +115,21 @@ class Planner {
     for (const { program } of surveys) this.#findings.push(...(program.image?.notes ?? []).map((note) => `${note}.`))
     const missing = [...this.#secrets.missing]
     const others = this.#switchedOff()
-    const fields = { ...this.#optionsOf(surveys), secrets: Object.fromEntries(this.#secrets.references), services }
     const servers = [...this.#taken.values()]
       .flatMap((wiring) => wiring.servers)
       .filter(({ port }) => !surveys.some(({ httpPort, routes }) => routes.length > 0 && httpPort === port))
+    const fields = {
+      ...this.#optionsOf(surveys),
+      [OFFERED_SETUP]: offeredSetup(this.#tree, servers, this.#home),
+      secrets: Object.fromEntries(this.#secrets.references),
+      services,
+    }
+    const unset = [...this.#taken].flatMap(([{ incomplete }, { values }]) =>
+      unsetIn(incomplete, (name) => values.has(name)),
+    )
     const preparations = [
-      ...preparationsOf(surveys, servers, this.#tree, this.#compose),
+      ...preparationsOf(surveys, servers, this.#compose),
+      ...new Set(unset.map(({ name, file }) => `Add ${name} to env, because ${file} refers to it without a default.`)),
       ...missing.map((name) => `Add the secret of ${name} to the file, because init copies none.`),
     ].map((line) => secrets.hide(line))
     const obstacles = [...new Set([...this.#taken.values()].flatMap((wiring) => wiring.obstacles))].map((clause) =>
@@ -237,6 +257,7 @@ class Planner {
       wiring.values.set(listener.variable, listener.value.replace(/\d+$/, '0'))
     for (const [variable, value] of freeMonitoringPorts(survey.settings.filter((each) => each !== listener)))
       wiring.values.set(variable, value)
+    for (const [variable, value] of Object.entries(this.#env)) wiring.values.set(variable, value)
     const values = [...wiring.values].map(([name, value]) => [name, this.#secrets.without(name, value)] as const)
     const command = secrets.hideInCommand(survey.command)
     if (command.join() !== survey.command.join()) this.#secrets.missing.add(`the command of ${program.name}`)
@@ -264,12 +285,11 @@ class Planner {
     // A join needs equally many partitions, and Spring parks a record in the partition from which it came.
     const isLikeInput = (name: string) =>
       namesDeadLetters({ kind: 'topic', name }) || surveys.some(({ topics }) => topics.read.includes(name))
-    const read = surveys.flatMap(({ topics }) => topics.read)
-    for (const { to } of feeds)
-      if (!read.includes(to) && read.length > 0)
-        this.#findings.push(
-          `The code seems to read only ${abridged([...new Set(read)], NAMES_SHOWN)}. If it does not read ${to}, change input.`,
-        )
+    const exact = surveys.filter(({ text }) => EXACTLY_ONCE.test(text))
+    if (exact.length > 0 && exact.length < surveys.length)
+      this.#findings.push(
+        `${exact[0]!.program.name} is set to exactly-once. To test that, run it without the others, and add expect: exactly-once.`,
+      )
     const schema = feeds.flatMap((feed) => this.#schemaOf(feed, surveys))
     return {
       input: feeds.map(({ to }) => sized(to)),
@@ -288,6 +308,7 @@ class Planner {
         ),
       ),
       discover: true,
+      expect: exact.length === surveys.length && 'exactly-once',
       topic: named
         .filter((name) => !feeds.some(({ to }) => to === name))
         .map((name) => (isLikeInput(name) ? sized(name) : name)),

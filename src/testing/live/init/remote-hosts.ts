@@ -27,6 +27,24 @@ const NOT_CALLED =
 /** These describe the program to people or to tools. */
 const DESCRIBES = /(^|_)(description|version|schema|homepage|(contact|licen[cs]e)_url|terms_of_service\w*)$/
 
+/** These words in a name say that a link is shown to people, or names something. */
+const NAMES_LINK =
+  /(^|_)((docs|documentation|readme|wiki|faq|website|logo|icon)(_ur[il]|_link)?|help|href|footer|message|hint|usage|\w*(error|exception)f?)$/
+const CALLS =
+  /(^|_)(get|post|put|patch|delete|head|request|open|urlopen|fetch|create|parse)$|^ur[il]$|_for_(object|entity)$|base_ur[il]$/
+/** A page or a picture, and no API. */
+const PAGE =
+  /^https?:\/\/((docs?|wiki|help)\.|[^/]+\/(\S*\/)?(docs?|wiki|issues|questions)\/|[^/]+\/\S*(\.(html?|md|pdf|png|jpe?g|svg|gif)\b|#\w))/i
+/** A link within words, such as `See https://…` or `https://… has the details`. */
+const IN_PROSE = /^\p{Lu}\p{Ll}+[ :]|(^| )\p{L}+,? \p{L}+[.:]? +\(?https?:|https?:\S+ +\p{L}+ \p{L}+/u
+
+/** Whether all that a value names are links for people, which the program does not call. `name` is in snake case. */
+export function isOnlyLink(name: string, value: string): boolean {
+  const rest = value.replace(/https?:\/\/\S+/g, '')
+  if (rest === value || /:\/\/|\w:\d|=/.test(rest) || CALLS.test(name)) return false
+  return NAMES_LINK.test(name) || PAGE.test(value) || IN_PROSE.test(value)
+}
+
 export function isLoopback(host: string): boolean {
   return /^(localhost|0\.0\.0\.0|127(\.\d+){3}|\[::1?\])$/i.test(host)
 }
@@ -44,7 +62,13 @@ export function looksLikeHost(name: string, value: string): boolean {
 export function remoteHostsIn({ name, value }: Pick<Setting, 'name' | 'value'>): readonly RemoteHost[] {
   const words = snakeCase(name)
   const isSentence = /^([\p{L},.!']+ ){3}/u.test(value) && !value.includes('=')
-  if (isNeverCalled(words) || DESCRIBES.test(words) || isSentence || (isSecretName(name) && !value.includes('://')))
+  if (
+    isNeverCalled(words) ||
+    DESCRIBES.test(words) ||
+    isSentence ||
+    isOnlyLink(words, value) ||
+    (isSecretName(name) && !value.includes('://'))
+  )
     return []
   const withoutLogins = value.replace(/:\/\/[^\s/]*@/g, '://')
   const mentioned = MENTIONS.flatMap((form) => [...withoutLogins.matchAll(form)]).map(({ groups }) => ({

@@ -3,10 +3,12 @@
 import { basename } from 'node:path'
 import { type GivenSample, sampleOptions } from '../../../project/given-sample.ts'
 import type { SourceTree } from '../../../project/programs/found-program.ts'
+import { portablePath } from '../../../project/project-files.ts'
 import { snakeCase } from '../../../project/settings/setting.ts'
 import { FileError } from '../../../record-files/file-error.ts'
 import { linesFor, recordOf, type SampleLine } from '../../../record-files/sample-lines.ts'
 import type { SampleDescription } from '../../../record-files/samples.ts'
+import { abridged } from '../../../render/figures.ts'
 import { namesDeadLetters, namesDetour } from '../../../verdicts/judge/telling-names.ts'
 import type { Survey } from './survey.ts'
 
@@ -20,6 +22,7 @@ export interface Feed {
   readonly server?: Survey
 }
 
+const TOPIC = /^[\w.-]{1,249}$/
 const ROUTE = /^(?:(GET|POST|PUT|PATCH|DELETE) +)?(?:http:\/\/(?:localhost|127\.0\.0\.1):(\d+))?(\/\S*)$/
 const schemaFiles = [
   [/Avro(Kafka)?(Deserializer|Serde|Consumer)|avro(v2)?\.New\w*Deserializer/, /\.avsc$/],
@@ -35,6 +38,15 @@ export function feedsOf(samples: readonly Sample[], surveys: readonly Survey[]):
   if (twice !== undefined)
     throw new FileError(`several samples would go to ${twice.to}; join them, or write --sample TARGET=FILE`)
   return feeds.toSorted((a, b) => surveys.indexOf(a.server!) - surveys.indexOf(b.server!))
+}
+
+/** A wrapper around the client hides a consumer. If the user names a topic, the only program that is no job must be its reader. */
+export function withNamedReader(surveys: readonly Survey[], samples: readonly Sample[]): readonly Survey[] {
+  if (!samples.some(({ target = '' }) => TOPIC.test(target) && readersOf(target, surveys).length === 0)) return surveys
+  const lasting = surveys.filter(({ program }) => program.jobSign === undefined)
+  const choices = [lasting.filter(({ role }) => role !== undefined), lasting]
+  const [reader] = choices.find(({ length }) => length === 1) ?? []
+  return surveys.map((each) => (each === reader ? { ...each, role: 'consumer' } : each))
 }
 
 /** The schemas that have all fields of the sample's first value. Undefined if its readers need none. */
@@ -123,10 +135,12 @@ function candidatesOf(surveys: readonly Survey[]): readonly [topics: readonly st
 
 function feedOf(sample: Sample, target: string, surveys: readonly Survey[]): Feed {
   const refusal = (problem: string) => undecided(problem, sample.path, candidatesOf(surveys).flat())
-  if (/^[\w.-]{1,249}$/.test(target)) {
-    if (readersOf(target, surveys).length === 0)
-      throw refusal(`no program here has a consumer that could read ${target}`)
-    return { sample, to: target }
+  if (TOPIC.test(target)) {
+    if (readersOf(target, surveys).length > 0) return { sample, to: target }
+    const problem = `no program here has a consumer that could read ${target}`
+    if (sample.target === undefined) throw undecided(problem, sample.path, [target, ...candidatesOf(surveys)[1]])
+    const entries = surveys.map(({ program }) => portablePath(program.sources[0]!))
+    throw new FileError(`${problem}; give init the file of the one that reads it: ${abridged(entries, 10)}`)
   }
   const [, method = 'POST', port, path] = ROUTE.exec(target) ?? []
   if (path === undefined) throw refusal(`the target of ${sample.path} is neither a topic nor a route on this machine`)

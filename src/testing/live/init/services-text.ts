@@ -13,6 +13,8 @@ export interface SwitchedOff {
 
 /** A field that becomes `command` in a comment. */
 export const WITHHELD_COMMAND = 'withheld command'
+/** The same for `setup`. */
+export const OFFERED_SETUP = 'offered setup'
 
 const comments = new Map(
   Object.entries({
@@ -21,6 +23,9 @@ const comments = new Map(
     discover: 'Each topic that a service writes is an output, or has dead letters if its name says so.',
     topic: 'Other topics that the project names. samsa creates them.',
     settle: 'How long an effect may trail its input. It must be above the interval at which the outbox is published.',
+    expect: 'The project sets processing.guarantee to exactly-once, so an output that is repeated fails the test.',
+    [OFFERED_SETUP]:
+      'SQL or commands that run before the services start. If the database lacks its tables, remove the # below.',
     secrets: 'Where the project keeps each {secret.NAME}. It is read from there when a test starts.',
     [WITHHELD_COMMAND]:
       'No test runs until you remove the # before the command. Do that only if the reasons in the comments above are harmless.',
@@ -69,4 +74,5 @@ function textOf(document: Document): string {
   return document
     .toString({ lineWidth: 0, flowCollectionPadding: false })
     .replaceAll(`${WITHHELD_COMMAND}:`, '# command:')
+    .replace(`${OFFERED_SETUP}:`, '# setup:')
 }

@@ -6,6 +6,7 @@
 import { portablePath } from '../../../project/project-files.ts'
 import { CODE_FILE } from '../../../project/settings/code-settings.ts'
 import { type Setting, snakeCase } from '../../../project/settings/setting.ts'
+import { isSecretName } from '../../../real/secrets/secret-names.ts'
 import { getOrInsert, groupBy } from '../../../world/maps.ts'
 import { kinds, type NamedAddress } from './addresses.ts'
 import { Logins } from './logins.ts'
@@ -26,12 +27,14 @@ export interface Server {
 const PORT_SHIFT = 10_000
 /** A server that a program does not seem to use gets this port. If it does use it, it fails, and no effect goes unseen. */
 const CLOSED_PORT = '1'
+/** A framework fills these in. The folder is new in each test, and differs between instances. */
+const STATE_FOLDER = `\${SAMSA_INPUTS}.state-\${SAMSA_INSTANCE}`
 /** For each library, the variables that keep it from calling other servers, or from keeping state between tests. */
 const libraries: readonly (readonly [RegExp, Readonly<Record<string, string>>])[] = [
   [/spring-boot-docker-compose/, { SPRING_DOCKER_COMPOSE_ENABLED: 'false' }],
   [/eureka-client/, { EUREKA_CLIENT_ENABLED: 'false' }],
   [/opentelemetry(?!\.io)/, { OTEL_SDK_DISABLED: 'true' }],
-  [/@EnableKafkaStreams/, { SPRING_KAFKA_STREAMS_STATE_DIR: `\${SAMSA_INPUTS}.state-\${SAMSA_INSTANCE}` }],
+  [/@EnableKafkaStreams/, { SPRING_KAFKA_STREAMS_STATE_DIR: STATE_FOLDER }],
 ]
 /** Such a host is that of a container, even if the project has no compose file. */
 const USUAL_CONTAINER = /^(kafka|broker|db|database|postgres(ql)?|mysql|redis|mongo(db)?)$/
@@ -67,6 +70,8 @@ export class Wiring {
     for (const setting of [...settings, ...alternatives]) {
       if (setting.isPassed && setting.value !== '') this.#set(setting, setting.value)
       if (/security_protocol$/.test(snakeCase(setting.name))) this.#set(setting, 'PLAINTEXT')
+      if (survey.program.bindsVariables && /state_(store_)?dir(ectory)?$/.test(snakeCase(setting.name)))
+        this.#set(setting, STATE_FOLDER)
     }
     for (const [pattern, variables] of libraries)
       if (pattern.test(survey.text)) for (const [name, value] of Object.entries(variables)) this.values.set(name, value)
@@ -232,12 +237,14 @@ export class Wiring {
       address.port
     const port = usual < 1024 || (isFixed && usual === address.port) ? (usual % 50_000) + PORT_SHIFT : usual
     const target = kind === 'postgres' ? this.#urlOf(address, `127.0.0.1:${port}`) : `127.0.0.1:${port}`
-    const title =
+    const words =
       kind === 'other'
         ? snakeCase(setting.name)
             .replace(/^[\d_]+|(_base)?_(ur[il]|host|endpoint|addr\w*)$/g, '')
             .slice(0, 36) || 'server'
         : kind
+    // Under such a name, the address would be hidden as a secret. The other two are taken.
+    const title = isSecretName(words) || /^(bootstrap|n)$/.test(words) ? 'server' : words
     const name = isFixed
       ? String(address.port)
       : this.#known.has(`name ${title}`)

@@ -16,7 +16,7 @@ import type { LogMessage } from '../../../render/log-reader.ts'
 import { getOrInsert } from '../../../world/maps.ts'
 import type { ProcessEvent } from '../processes/instance.ts'
 import type { MemberFields } from '../processes/traffic.ts'
-import { complaintIn } from './complaints.ts'
+import { Complaints } from './complaints.ts'
 import type { Ledger } from './ledger.ts'
 import { Refusals } from './refusals.ts'
 import type { Timeline } from './timeline.ts'
@@ -68,8 +68,7 @@ export class Activity {
   isRepeatedCommit = false
   /** Whether a second process has taken over the transactional id of a partition. */
   hasHandedOverId = false
-  /** The most specific complaint about its input that it has logged. */
-  complaint: ReturnType<typeof complaintIn>
+  readonly complaints = new Complaints()
   /** Whether a process has kept fetching after its restart. */
   hasSurvivor = false
   /** The share groups in which it has fetched an input. */
@@ -93,6 +92,10 @@ export class Activity {
     this.#inputs = inputs
     this.#ledger = ledger
     this.#timeline = timeline
+  }
+
+  get hasRun(): boolean {
+    return this.#lives.size > 0
   }
 
   /** Whether a group assigns its partitions. */
@@ -136,8 +139,7 @@ export class Activity {
     const actor = this.actorOf(process)
     const life = this.lifeOf(process)
     if (kind === 'line') {
-      const complaint = complaintIn(line)
-      if (complaint !== undefined && complaint.rank < (this.complaint?.rank ?? Infinity)) this.complaint = complaint
+      this.complaints.add(line, message, this.#ledger.inputs.length > 0)
       this.#timeline.log(actor, `| ${line}`)
       if (message !== undefined) this.#onLine(actor, message)
       return

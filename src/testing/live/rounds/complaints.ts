@@ -1,4 +1,12 @@
-/** Recognizes what common deserializers log about a sample that does not fit. */
+/** What a program has logged, as far as it can explain a failed warm-up. It recognizes what common deserializers log about a sample. */
+
+import type { LogMessage } from '../../../render/log-reader.ts'
+import { errorTextOf } from '../../../verdicts/needs/last-error.ts'
+
+/** The first half of these lines stays, because a failed start comes early. */
+const LINES_MAX = 400
+const LINE_LENGTH_MAX = 2000
+const FRAME = /^\s+(at |\.\.\. \d+ )/
 
 const COMPLAINTS: readonly (readonly [RegExp, string])[] = [
   [
@@ -27,8 +35,31 @@ const COMPLAINTS: readonly (readonly [RegExp, string])[] = [
   ],
 ]
 
-/** The advice for a line of a service's output, if it is such a complaint. A lower rank is more specific. */
-export function complaintIn(line: string): { readonly rank: number; readonly advice: string } | undefined {
-  const rank = COMPLAINTS.findIndex(([pattern]) => pattern.test(line))
-  return rank < 0 ? undefined : { rank, advice: COMPLAINTS[rank]![1] }
+export class Complaints {
+  readonly #lines: string[] = []
+  #lastError: LogMessage | undefined
+  #rank = COMPLAINTS.length
+
+  /** Without the frames of stack traces. */
+  get lines(): readonly string[] {
+    return this.#lines
+  }
+
+  get lastError(): string | undefined {
+    return this.#lastError && errorTextOf(this.#lastError)
+  }
+
+  /** The advice for its most specific complaint about its input. */
+  get ofInput(): string | undefined {
+    return COMPLAINTS[this.#rank]?.[1]
+  }
+
+  /** Before the first input, the same exceptions are about its settings. */
+  add(line: string, message: LogMessage | undefined, hasInput: boolean): void {
+    if (message?.severity === 'error') this.#lastError = message
+    if (!FRAME.test(line) && this.#lines.push(line.slice(0, LINE_LENGTH_MAX)) > LINES_MAX)
+      this.#lines.splice(LINES_MAX / 2, 1)
+    const rank = hasInput ? COMPLAINTS.findIndex(([pattern]) => pattern.test(line)) : -1
+    if (rank >= 0) this.#rank = Math.min(this.#rank, rank)
+  }
 }

@@ -2,6 +2,7 @@
 
 import type { ProducerRecord } from '../../../client/record-to-send.ts'
 import type { LiveFault } from '../../../faults/spellings.ts'
+import type { SqlStatement } from '../../../project/sql-script.ts'
 import type { SampleSchema } from '../../../record-files/schemas/registration.ts'
 import type { TimelineEntry } from '../../../render/timeline.ts'
 import type { AcceptedEntry, AcceptedResult } from '../../../verdicts/findings/accepted.ts'
@@ -72,8 +73,18 @@ export interface ProgramSettings {
   readonly polls?: boolean
 }
 
+/** A shell command, or a file of SQL with the URL of its database. `program` is the service under whose name it stands. */
+export type SetupStep = { readonly program: ProgramSettings | undefined } & (
+  | { readonly command: string; readonly cwd: string }
+  | { readonly path: string; readonly url: string; readonly statements: readonly SqlStatement[] }
+)
+
 export interface ServiceTest {
   readonly programs: readonly ProgramSettings[]
+  /** These run in their order, before the first program starts. */
+  readonly setup?: readonly SetupStep[]
+  /** Returns the file of services with the line of a field, or of the nearest one above it. Undefined without such a file. */
+  readonly placeOf?: ((...path: readonly string[]) => string) | undefined
   /** The topics that get inputs. */
   readonly inputs: readonly string[]
   /** The sample of each of those topics and of each route. */

@@ -24,6 +24,7 @@ import { type FixedPort, fixedPortsOf } from './fixed-port.ts'
 import { type Input, Ledger, namesOf } from './ledger.ts'
 import { Program, type Surroundings, type Variables, withAddresses } from './program.ts'
 import { type Finding, notTested, type ServiceTest } from './service-test.ts'
+import { Setup } from './setup/setup.ts'
 import { withAliasesResolved } from './tables/database-names.ts'
 import type { Depth } from './tables/table-reader.ts'
 import { Timeline } from './timeline.ts'
@@ -71,6 +72,7 @@ export class Service {
   readonly testbed: Testbed<Variables>
   readonly feeder: Feeder
   readonly check: CheckCommand | undefined
+  readonly #setup: Setup
   readonly #ports: readonly FixedPort[]
   readonly #folder = new TemporaryFolder('samsa-chaos-')
   readonly #variables: Variables
@@ -92,10 +94,8 @@ export class Service {
     this.feeder = new Feeder(test, { cluster, ledger, programs, requester: new Requester(timeline) }, file)
     this.effects = new Effects(surroundings, cluster, programs)
     this.#variables = { SAMSA_INPUTS: file }
-    const launch = () => ({
-      cwd: test.cwd,
-      env: { ...process.env, ...clientVariables(cluster.bootstrap[0]!), SAMSA_INSTANCE: '1', ...this.#variables },
-    })
+    this.#setup = new Setup(test, programs, clock.nowMs)
+    const launch = () => ({ cwd: test.cwd, env: { ...process.env, ...this.#directVariables } })
     const line =
       test.check &&
       withAddresses(
@@ -105,9 +105,18 @@ export class Service {
     this.check = line ? new CheckCommand(line, test.patienceMs, launch, clock.nowMs) : undefined
   }
 
-  /** Starts the registry and its relays, if there is one. @throws {Finding} */
-  async prepare(): Promise<void> {
-    if (!this.test.hasRegistry) return
+  /** Starts the registry and its relays, if there is one, and runs the setup. @throws {Finding} */
+  async prepare(warn: (warning: string) => void): Promise<void> {
+    if (this.test.hasRegistry) await this.#startRegistry()
+    await this.#setup.run(this.#directVariables, warn)
+  }
+
+  /** For the commands that no fault may reach. */
+  get #directVariables(): Variables {
+    return { ...clientVariables(this.cluster.bootstrap[0]!), SAMSA_INSTANCE: '1', ...this.#variables }
+  }
+
+  async #startRegistry(): Promise<void> {
     const { url } = await this.cluster.registry()
     await this.feeder.register(url)
     this.effects.decoder = new OutputDecoder(url)
@@ -192,7 +201,7 @@ export class Service {
     this.clock.stop()
     this.check?.kill()
     this.feeder.requester.close()
-    await Promise.all([...this.programs, ...this.#ports, this.effects].map((part) => part.close()))
+    await Promise.all([...this.programs, ...this.#ports, this.effects, this.#setup].map((part) => part.close()))
     await this.cluster.close()
     this.#folder.remove()
   }

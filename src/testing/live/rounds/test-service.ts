@@ -16,6 +16,7 @@ import { Schedule } from './schedule.ts'
 import { openService, type Service } from './service.ts'
 import { cutOffNotes, Finding, type RoundResult, type ServiceResult, type ServiceTest } from './service-test.ts'
 import { isNamed } from './sites/chosen-cells.ts'
+import { nextStepOf, withNextStep } from './warm-up/next-step.ts'
 import { awaitedOf, type Pace, startAdvice, warmUp } from './warm-up/warm-up.ts'
 
 /** So many rounds run whatever `--time` says. */
@@ -31,6 +32,21 @@ export async function testService(test: ServiceTest, audience: Audience): Promis
   } finally {
     await service.close()
   }
+}
+
+/** Runs only the warm-up. Returns the forecast of the whole search and the warnings, or else the result that says what has failed. */
+export async function tryService(test: ServiceTest, audience: Audience): Promise<Trial | ServiceResult> {
+  const service = await openService(test, audience.onLine)
+  try {
+    return await new Rounds(service, audience).try()
+  } finally {
+    await service.close()
+  }
+}
+
+export interface Trial {
+  readonly forecast: string
+  readonly warnings: readonly string[]
 }
 
 class Rounds {
@@ -59,8 +75,22 @@ class Rounds {
     return resultOf(this.#service, schedule, this.#log.played, this.#player.warnings)
   }
 
+  async try(): Promise<Trial | ServiceResult> {
+    this.#audience.onProgress('Warming up without faults')
+    const pace = await this.#player.attempt(this.#warmUp())
+    this.#log.add(undefined, pace instanceof Finding ? { finding: pace } : {})
+    if (pace instanceof Finding) return resultOf(this.#service, undefined, this.#log.played, this.#player.warnings)
+    const { open, warnings } = new Schedule(this.#service)
+    return {
+      forecast: new Forecast(open, pace, needsCommits(this.#service, pace)).opening,
+      warnings: [...this.#player.warnings.sentences, ...warnings],
+    }
+  }
+
   async #warmUp(): Promise<Pace> {
-    const warming = warmUp(this.#service, this.#player.warn)
+    const warming = warmUp(this.#service, this.#player.warn).catch((error: unknown) => {
+      throw withNextStep(this.#service, error)
+    })
     const hasEnded = await endsWithin(NOTICE_MS, Promise.race([warming, this.#audience.interrupted]))
     const [program, other] = this.#service.programs
     const { activity, awaitedTopics } = program!
@@ -75,6 +105,9 @@ class Rounds {
         `${waiting} ${activity.summary} If it is not just slow to start: ${startAdvice(program!)}`,
       )
     }
+    const next = hasEnded ? undefined : nextStepOf(this.#service)
+    if (next?.isCertain)
+      this.#audience.onNotice(`The warm-up has not ended yet. If it is not just slow: ${next.lines.join(' ')}`)
     return warming
   }
 

@@ -91,6 +91,10 @@ export class SourceFiles {
     return this.#files.has(path) && !isPackageFile(path)
   }
 
+  get ownPaths(): readonly string[] {
+    return [...this.#files.keys()].filter((path) => !isPackageFile(path))
+  }
+
   hasLoaded(packageName: string): boolean {
     const folder = join('node_modules', packageName, '/')
     return [...this.#files.keys()].some((path) => path.includes(folder))

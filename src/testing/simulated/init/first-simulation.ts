@@ -4,20 +4,26 @@ import { existsSync, rmSync, writeFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import type { GivenSample } from '../../../project/given-sample.ts'
 import { isFile, portablePath, readText } from '../../../project/project-files.ts'
+import type { Variables } from '../../../project/variables.ts'
+import { nativeMonotonicMs } from '../../../real/native-timers.ts'
 import { secrets } from '../../../real/secrets/secrets.ts'
 import { abridged } from '../../../render/figures.ts'
 import type { Host } from '../../../sim/loop/host.ts'
+import { cellPlan } from '../../../sim/swarm/application/application-plan.ts'
+import type { SiteSearch } from '../../../sim/swarm/application/profile.ts'
 import { namesDeadLetters } from '../../../verdicts/judge/telling-names.ts'
-import type { ApplicationRun } from '../application.ts'
+import type { Need } from '../../../verdicts/needs/next-need.ts'
+import { Application, type ApplicationRun } from '../application.ts'
 import { ApplicationError } from '../application-error.ts'
 import { PLACEHOLDER, readSample } from '../inputs/samples.ts'
 import { errorsIn, rehearse } from '../rehearse.ts'
 import { Exploration, isTopicName } from './exploration.ts'
 import { InputChoices, type Sample, UndecidedSample } from './input-choices.ts'
 import { hasStarted, lineUp } from './line-up.ts'
+import { nextStepOf } from './next-step.ts'
 import { diffArguments, writeTables } from './prisma.ts'
-import { type Project, readProject } from './project.ts'
-import { STAND_IN } from './settings.ts'
+import { type Program, type Project, readProject } from './project.ts'
+import { STAND_IN, withStandIns } from './settings.ts'
 import { sourcesOfTables } from './tables.ts'
 
 export interface FirstSimulation {
@@ -27,6 +33,17 @@ export interface FirstSimulation {
   readonly emptySample?: string
   /** Why the file gives no verdict yet. */
   readonly problem?: string
+  /** Whether it has no `inputs`, because the service did not start. */
+  readonly isUnfed?: boolean
+  /** The options `--env` with which init should run again, because it has not seen the topics without those variables. */
+  readonly envOptions?: string | undefined
+  readonly size?: SearchSize | undefined
+}
+
+export interface SearchSize {
+  readonly search: SiteSearch
+  /** The real time of one run with a fault. */
+  readonly runMs: number
 }
 
 export interface InitOptions {
@@ -36,20 +53,28 @@ export interface InitOptions {
   readonly file: string
   /** Default: a file to fill in is written beside the simulation. */
   readonly samples?: readonly GivenSample[]
+  /** These win over the variables of the project. */
+  readonly env?: Variables
 }
 
 const EMPTY_SAMPLE = `{"key": "key-{n}", "value": {"id": "key-{n}", "todo": "${PLACEHOLDER}"}}\n`
 const EMPTY_SAMPLES_MAX = 5
+/** So many faults are run to measure their time. */
+const TIMED_RUNS = 3
 
 /** @throws {ApplicationError} if no file can be written, or if the user must say where a sample goes */
 export async function writeFirstSimulation(
-  { entry, file, samples: given = [] }: InitOptions,
+  { entry, file, samples: given = [], env = {} }: InitOptions,
   host: Host,
 ): Promise<FirstSimulation> {
   if (existsSync(file)) throw new ApplicationError(`${file} exists already; remove it, or name another file with --out`)
   const samples = given.map((each): Sample => ({ ...each, ...readSample(each.path) }))
   const findings: string[] = []
-  const project = withPrismaTables(readProject(entry), besideSimulation(file, 'schema.sql'), findings)
+  const project = withPrismaTables(
+    withVariables(readProject(entry), env),
+    besideSimulation(file, 'schema.sql'),
+    findings,
+  )
   const exploration = new Exploration(project, file, host)
   const options = Object.assign({}, ...samples.map((each) => each.options))
   exploration.write(Object.keys(options).length > 0 ? { samples: options } : {})
@@ -72,17 +97,72 @@ export async function writeFirstSimulation(
     for (const path of empty) writeFileSync(path, EMPTY_SAMPLE)
     if (empty.length > 0)
       return { findings: all(), emptySample: `${empty.length > 1 ? 'each of ' : ''}${empty.join(', ')}` }
-    await rehearse(await exploration.application(), host)
-    return { findings: all() }
+    const size = await sizeOf(await exploration.application(), host)
+    return { findings: all(), size }
   } catch (error) {
     if (!(error instanceof ApplicationError)) throw error
-    if (!(error instanceof UndecidedSample)) return { findings: all(), problem: error.message }
+    const isUnfed = Object.keys(exploration.surroundings.inputs).length === 0
+    const need = alone && (await variablesNeededIn(alone, exploration))
+    const envOptions = need?.variables?.map(([name, value = 'VALUE']) => `--env ${name}=${value}`).join(' ')
+    if (!(error instanceof UndecidedSample)) {
+      const isNamed = need !== undefined && error.message.includes(need.todo)
+      return { findings: all(), problem: error.message, isUnfed, envOptions: isNamed ? envOptions : undefined }
+    }
+    const next = need === undefined ? [] : [secrets.hide(need.evidence), `Next: run init again with ${envOptions}`]
     // The file would be in the way of the command that the message suggests.
     rmSync(file)
     throw new ApplicationError(
-      [error.message, 'It has found this:', ...all().map((line) => `  ${line}`), ...errorsIn(alone!)].join('\n'),
+      [error.message, 'It has found this:', ...all().map((line) => `  ${line}`), ...errorsIn(alone!), ...next].join(
+        '\n',
+      ),
     )
   }
+}
+
+/** Returns undefined if a program reads a topic all the same. */
+async function variablesNeededIn(alone: ApplicationRun, exploration: Exploration): Promise<Need | undefined> {
+  if (alone.running.participation.parts.some(({ inputs }) => inputs.size > 0)) return undefined
+  try {
+    const { need } = (await nextStepOf(await exploration.application(), alone)) ?? {}
+    return need?.variables && need
+  } catch (error) {
+    // The file cannot be loaded, which the caller reports.
+    if (error instanceof ApplicationError) return undefined
+    throw error
+  }
+}
+
+/** Runs a simulation that exists without faults. */
+export async function trySimulation(file: string, host: Host): Promise<FirstSimulation> {
+  try {
+    return { findings: [], size: await sizeOf(await Application.open(file), host) }
+  } catch (error) {
+    if (!(error instanceof ApplicationError)) throw error
+    return { findings: [], problem: error.message }
+  }
+}
+
+/** It makes the same checks as `samsa chaos`. Returns undefined without `compare`. @throws {ApplicationError} */
+async function sizeOf(application: Application, host: Host): Promise<SearchSize | undefined> {
+  const profile = await rehearse(application, host)
+  const { search } = profile
+  if (search === undefined || search.cells.length === 0) return undefined
+  const { cells } = search
+  const beganMs = nativeMonotonicMs()
+  for (let run = 0; run < TIMED_RUNS; run++) {
+    const cell = cells[Math.floor(((run + 0.5) * cells.length) / TIMED_RUNS)]!
+    await application.run(cellPlan(cell, 1, profile), host, { isJudged: false })
+  }
+  return { search, runMs: (nativeMonotonicMs() - beganMs) / TIMED_RUNS }
+}
+
+function withVariables(project: Project, given: Variables): Project {
+  const changed = (program: Program) => ({
+    ...program,
+    env: { ...program.env, ...withStandIns(given) },
+    guessed: program.guessed.filter((name) => !Object.hasOwn(given, name)),
+  })
+  return { ...project, programs: project.programs.map(changed), setup: project.setup.map(changed) }
 }
 
 /** Returns the `inputs`. */

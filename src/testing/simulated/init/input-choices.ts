@@ -79,8 +79,13 @@ export class InputChoices {
     )
     if (table !== undefined) return INSERT + table.name
     const [, method = 'POST', path] = /^(?:([A-Z]+) )?(\/\S*)$/.exec(target) ?? []
-    if (path === undefined)
-      throw undecided(sample, `no program reads ${target}`, [...this.topics, ...(await this.#others(sample))])
+    if (path === undefined) {
+      const others = [...this.topics, ...(await this.#others(sample))]
+      if (others.length > 0) throw undecided(sample, `no program reads ${target}`, others)
+      throw new UndecidedSample(
+        `no program reads ${target} or any other topic. If another one is the consumer, give init its entry file.`,
+      )
+    }
     const all = this.#servers().map(({ name }) => `${method} ${name}${path}`)
     const names = all.length > 1 ? (await this.#routes(sample.lines[0]!.template, all)).routes : all
     if (names.length === 1) return names[0]!

@@ -44,6 +44,10 @@ const READ_WITHOUT_DEFAULT =
 /** `const { A, B } = process.env`. */
 const DESTRUCTURED = /\{([^{}]{1,2000})\}\s*=\s*process\.env\b/g
 
+/** The same reads with a default, which is in `value` if it is a literal. */
+const READ_WITH_DEFAULT =
+  /(?:\benv(?:\.|\[['"])|\.get\w*(?:<\w+>)?\(['"])(?<name>[A-Z][A-Z\d_]+)\b(?:['"\])]*\s*(?:\|\||\?\?)|['"],)\s*['"`]?(?<value>[\w-]*)/g
+
 const HTTP_PORT = '3000'
 /** A connection to this port leads to the server whose protocol it speaks, and to Redis if it is silent. */
 const ANY_SERVER_PORT = '6380'
@@ -86,12 +90,22 @@ export function settingsOf({ entry, args, env, envFiles, service }: FoundProgram
   const own = [...ofImage, ...Object.entries(env)].filter(([name, value]) => value !== '' && value !== read[name])
   return {
     envFrom,
-    env: Object.fromEntries(
-      own.map(([name, value]) => [name, withoutSecrets([`${name}=${value}`])[0]!.slice(name.length + 1)]),
-    ),
+    env: withStandIns(Object.fromEntries(own)),
     args: withoutSecrets(args),
     given: { ...read, ...Object.fromEntries(own) },
   }
+}
+
+/** The value is empty if there is no default, and `…` if the default is no plain word. */
+export function variablesReadIn(code: string): readonly { readonly name: string; readonly value: string }[] {
+  const names = [
+    ...[...code.matchAll(READ_WITHOUT_DEFAULT)].map(([, name]) => name!),
+    ...[...code.matchAll(DESTRUCTURED)].flatMap(([, list]) => list!.match(/\b[A-Z][A-Z\d_]+(?=\s*(,|$))/g) ?? []),
+  ]
+  return [
+    ...names.map((name) => ({ name, value: '' })),
+    ...[...code.matchAll(READ_WITH_DEFAULT)].map(([, name, value]) => ({ name: name!, value: value || '…' })),
+  ]
 }
 
 /** Values for the variables that the code reads without a default, as far as their names tell. `store` is what DB means in a name. */
@@ -100,10 +114,7 @@ export function guessedVariables(
   given: Variables,
   store: 'MONGO' | 'REDIS' | undefined,
 ): Variables {
-  const names = sources.flatMap((text) => [
-    ...[...text.matchAll(READ_WITHOUT_DEFAULT)].map(([, name]) => name!),
-    ...[...text.matchAll(DESTRUCTURED)].flatMap(([, list]) => list!.match(/\b[A-Z][A-Z\d_]+(?=\s*(,|$))/g) ?? []),
-  ])
+  const names = sources.flatMap(variablesReadIn).flatMap(({ name, value }) => (value === '' ? name : []))
   const guessOf = (name: string) => {
     const meant = store === undefined ? name : name.replace(/DATABASE|DB/, `${store}_$&`)
     const isTopic = /(^|_)TOPIC(_NAME)?$|^(KAFKA_)?TOPIC_(?!.*(PARTITION|REPLICA|PREFIX|RETENTION))/.test(name)
@@ -133,6 +144,12 @@ export function databasesIn(given: Variables): string {
 function usualEnvFile(folder: string): string | undefined {
   const files = filesIn(folder)
   return ENV_FILES.flatMap((pattern) => files.filter((path) => pattern.test(basename(path)))).find(isFile)
+}
+
+export function withStandIns(env: Variables): Variables {
+  return Object.fromEntries(
+    Object.entries(env).map(([name, value]) => [name, withoutSecrets([`${name}=${value}`])[0]!.slice(name.length + 1)]),
+  )
 }
 
 function withoutSecrets(words: readonly string[]): readonly string[] {

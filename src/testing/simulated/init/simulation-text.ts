@@ -3,10 +3,11 @@
 import { dirname, relative, sep } from 'node:path'
 import { inspect } from 'node:util'
 import { readText } from '../../../project/project-files.ts'
+import { WAY_DOWN } from '../../../project/sql-files.ts'
 import { printable } from '../../../render/printable.ts'
 import type { Simulation } from '../definition.ts'
 import type { Program, Project } from './project.ts'
-import { type Typeorm, WAY_DOWN } from './tables.ts'
+import type { Typeorm } from './tables.ts'
 
 /** What runs of a service have shown. */
 export interface Surroundings {
@@ -100,7 +101,7 @@ function schemaText({ tables, prisma }: Project): string {
   )
   return (
     text ||
-    '// Unless the service creates its tables, add `schema` with the SQL, or `migrate: async ({ url }) => { … }`.'
+    '// Unless the service creates its tables and rows, add `schema` with the SQL, or `migrate: async ({ url }) => { … }`.'
   )
 }
 

@@ -43,8 +43,6 @@ interface Clues {
   uses(pattern: RegExp): boolean
 }
 
-/** The line of a migration from which it undoes itself, for dbmate, node-pg-migrate and goose. */
-export const WAY_DOWN = /^--.*(migrate:down|down migration|goose down)/im
 /** TypeORM requires a timestamp at the end of the name. */
 const TYPEORM_MIGRATION = /\bclass \w+\d{13}\b|\bimplements\s+MigrationInterface\b/
 

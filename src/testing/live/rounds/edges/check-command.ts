@@ -1,4 +1,4 @@
-/** Runs the user's `--check`, which judges effects outside Kafka. */
+/** Runs a shell command of the user: the `--check`, which judges effects outside Kafka, or a step of `--setup`. */
 
 import { endsWithin } from '../../../../cluster/polling.ts'
 import { shellFailure } from '../../../../real/processes/exit.ts'

@@ -77,6 +77,22 @@ export class DependencyTraffic {
     }))
   }
 
+  /** The sites of the inputs' statements that have never found a row, unless rows were inserted into that table later. */
+  get emptyLookups(): readonly string[] {
+    const isEmpty = ({ name: { text, sql }, attempts, failures, isBackground }: Tally) =>
+      sql !== undefined &&
+      /^(SELECT|UPDATE) /.test(text) &&
+      attempts > 0 &&
+      failures.size === 0 &&
+      !isBackground &&
+      ![text, text.replace(/^\w+/, 'INSERT')].some((each) => this.#changing.has(each))
+    return [
+      ...new Set(
+        [...this.#tallies.values()].filter(isEmpty).map(({ name }) => `${this.#dependency.name} ${name.text}`),
+      ),
+    ]
+  }
+
   /** Reports the request as a step, and returns the trap if it takes that. */
   see(name: RequestName, protocol: Protocol['name'] | undefined, sent = ''): Trap | undefined {
     const { text, sql: _, ...rest } = name

@@ -24,6 +24,8 @@ export class Relay {
   refusals = 0
   /** Whether the warm-up had connections to its fixed port whose service is unknown. */
   hasUnknownOwners = false
+  /** While this is set, it passes new connections on unseen, because they are those of the setup. */
+  isBypassed = false
   readonly #sites: Sites
   readonly #traffic: DependencyTraffic
   readonly #server = new LoopbackServer((client) => this.accept(client), { allowHalfOpen: true })
@@ -65,6 +67,10 @@ export class Relay {
     return this.#traffic.tallies
   }
 
+  get emptyLookups(): readonly string[] {
+    return this.#traffic.emptyLookups
+  }
+
   /** Listens on a free port. The connections to a fixed port come through `accept`. */
   listen(): Promise<void> {
     return this.#server.listen()
@@ -72,6 +78,7 @@ export class Relay {
 
   /** Without `hasSites`, the connection's HTTP requests are still compared, but no trap takes them. */
   accept(client: Socket, { hasSites } = { hasSites: true }): void {
+    if (this.isBypassed) return this.#bypass(client)
     // The first `fetch` of a process in Node 20 can hang for ever if its connection is reset before it has sent its request.
     if (this.#isDown && this.#traffic.hasHttp) client.once('readable', () => this.#connect(client, hasSites))
     else this.#connect(client, hasSites)
@@ -79,7 +86,7 @@ export class Relay {
 
   /** A connection to its fixed port may be of its program or of another. That is normal in a round, which may have killed the owner. */
   noteUnknownOwner(): void {
-    this.hasUnknownOwners ||= this.#sites.phase !== 'rounds'
+    this.hasUnknownOwners ||= this.#sites.phase !== 'rounds' && !this.isBypassed
   }
 
   /** While it is down, every connection is reset. */
@@ -90,6 +97,12 @@ export class Relay {
 
   close(): Promise<void> {
     return this.#server.close()
+  }
+
+  #bypass(client: Socket): void {
+    const server = this.#server.own(connect({ ...this.dependency.address, allowHalfOpen: true }))
+    client.on('error', () => server.destroy()).pipe(server)
+    server.on('error', () => client.destroy()).pipe(client)
   }
 
   #refuse(client: Socket): void {

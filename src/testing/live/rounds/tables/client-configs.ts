@@ -1,14 +1,38 @@
-/** Turns a URL into settings of node-postgres, with libpq's meaning of each `sslmode` and its default files. */
+/** Turns a URL into a connection of node-postgres, with libpq's meaning of each `sslmode` and its default files. */
 
 import { existsSync, readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { type ConnectionOptions, checkServerIdentity } from 'node:tls'
-import type { ClientConfig } from 'pg'
+import type { Client, ClientConfig } from 'pg'
+import { messageOf } from '../../../../world/message-of.ts'
 import type { PostgresUrl } from './postgres-url.ts'
 
 const CONNECT_SECONDS = { usual: 10, max: 600 } as const
+
+/** `onClient` receives each client before it connects, and may throw. @throws an error with the reasons of all attempts */
+export async function connectedClient(
+  url: PostgresUrl,
+  queryMs: number,
+  onClient: (client: Client) => void,
+): Promise<Client> {
+  const { default: pg } = await import('pg')
+  const failures = new Set<string>()
+  for (const config of clientConfigs(url)) {
+    const client = new pg.Client({ ...config, query_timeout: queryMs }).on('error', () => undefined)
+    onClient(client)
+    try {
+      await client.connect()
+      return client
+    } catch (error) {
+      failures.add(messageOf(error) || 'no connection')
+      await client.end().catch(() => undefined)
+    }
+  }
+  const [last, first] = [...failures].reverse()
+  throw new Error(first === undefined ? last : `${last} (first attempt of sslmode=${url.sslMode}: ${first})`)
+}
 
 /** In the order in which they are tried. Throws Node's error if a file cannot be read. */
 export function clientConfigs(url: PostgresUrl): readonly ClientConfig[] {

@@ -7,8 +7,7 @@
  */
 
 import type { Client, QueryResult } from 'pg'
-import { messageOf } from '../../../../world/message-of.ts'
-import { clientConfigs } from './client-configs.ts'
+import { connectedClient } from './client-configs.ts'
 import type { PostgresUrl } from './postgres-url.ts'
 
 const STATEMENT_MS = 20_000
@@ -53,7 +52,7 @@ export class ReadOnlyConnection {
   /** Runs one statement, and connects first if need be. Calls must not overlap. @throws {StatementError} or an error of the connection */
   async select<T>(sql: string): Promise<readonly T[]> {
     const { default: pg } = await import('pg')
-    const client = this.#client ?? (await this.#connect(pg))
+    const client = this.#client ?? (await this.#connect())
     try {
       const results: readonly QueryResult[] = [await client.query(`${PRELUDE} ${sql}`)].flat()
       return results.at(-1)!.rows
@@ -70,22 +69,16 @@ export class ReadOnlyConnection {
     return this.#disconnect()
   }
 
-  async #connect(pg: { readonly Client: typeof Client }): Promise<Client> {
-    const failures = new Set<string>()
-    for (const config of clientConfigs(this.#url)) {
-      if (this.#isClosed) throw new Error('the test has ended')
-      const client = new pg.Client({ ...config, query_timeout: 2 * STATEMENT_MS })
-      this.#client = client.on('error', () => undefined)
-      try {
-        await client.connect()
-        return client
-      } catch (error) {
-        failures.add(messageOf(error) || 'no connection')
-        await this.#disconnect()
-      }
+  async #connect(): Promise<Client> {
+    try {
+      return await connectedClient(this.#url, 2 * STATEMENT_MS, (client) => {
+        if (this.#isClosed) throw new Error('the test has ended')
+        this.#client = client
+      })
+    } catch (error) {
+      this.#client = undefined
+      throw error
     }
-    const [last, first] = [...failures].reverse()
-    throw new Error(first === undefined ? last : `${last} (first attempt of sslmode=${this.#url.sslMode}: ${first})`)
   }
 
   async #disconnect(): Promise<void> {

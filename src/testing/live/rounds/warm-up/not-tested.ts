@@ -25,7 +25,7 @@ export function adviceFor(programs: readonly Program[], ...guesses: readonly str
   const known = programs.flatMap(({ activity, relays }) => [
     ...activity.refusals.sentences,
     ...relays.flatMap(({ failure }) => failure ?? []),
-    ...(activity.complaint === undefined ? [] : [activity.complaint.advice]),
+    ...[activity.complaints.ofInput ?? []].flat(),
   ])
   return known.length > 0 ? known : guesses
 }

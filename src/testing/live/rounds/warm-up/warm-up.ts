@@ -43,6 +43,7 @@ export async function warmUp(service: Service, warn: Warn): Promise<Pace> {
   const { test, timeline, feeder, programs, ledger } = service
   if (test.expect === 'exactly-once' && test.outputs.length === 0)
     warn('--expect applies only to --output, so the check itself must look for duplicates.')
+  await service.prepare(warn)
   const startMs = await start(service)
   const unavoided = await service.effects.avoidStoredRows()
   if (unavoided.length > 0)
@@ -112,7 +113,6 @@ async function refuseExit(service: Service): Promise<void> {
 async function start(service: Service): Promise<number> {
   const { test, programs, timeline, clock } = service
   const inTime = `within ${duration(test.patienceMs)} (--patience)`
-  await service.prepare()
   let startMs = 0
   for (const program of programs) {
     const { label, activity, settings } = program

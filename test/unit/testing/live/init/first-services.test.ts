@@ -237,3 +237,67 @@ test('each file is read once, however many secrets it has', () => {
   writeFileSync(join(root, '.env'), '')
   expect(reader.read('.env#B_PASSWORD')).toBe('Zq8-plum')
 })
+
+test.for([
+  "DOCS_URL = 'https://far.invalid/billing'",
+  "raise ValueError('https://far.invalid/E12')",
+  "note = 'https://far.invalid/guide.html'",
+  "text = 'https://far.invalid/orders has your order'",
+  "os.getenv('SIGNATURE', 'Visit https://far.invalid/shop')",
+])('a link for people does not keep a program from starting: %s', (lines) => {
+  expect(init(python(lines)).started).toEqual(['billing'])
+})
+
+test('a page that the program fetches is no mere link', () => {
+  expect(init(python("requests.get('https://far.invalid/docs/a.html')")).started).toEqual([])
+})
+
+test('behind a wrapper around the client, the only program reads the topic that the user names', () => {
+  const worker = "from acme_kafka import Engine\nif __name__ == '__main__':\n    Engine(topics=['orders']).run(print)\n"
+  expect(init({ 'worker.py': worker }, { target: 'orders' }).started).toEqual(['worker'])
+  const both = { 'worker.py': worker, 'mailer.py': worker }
+  expect(() => init(both, { target: 'orders' })).toThrow(/give init the file of the one that reads it: .*mailer\.py/)
+  expect(init(both, { target: 'orders', entry: 'mailer.py' }).started).toEqual(['mailer'])
+})
+
+const spring = (properties: string) => ({
+  'shop/pom.xml': '<artifactId>shop</artifactId><version>1</version> spring-boot-maven-plugin spring-kafka',
+  'shop/src/main/java/Shop.java': '@KafkaListener(topics = "orders") void main() {}',
+  'shop/src/main/resources/application.properties': properties,
+})
+
+test('a Streams service is tested for its guarantee, and gets a new folder for its state', () => {
+  const { file } = init(
+    spring('spring.kafka.streams.properties.processing.guarantee=exactly_once_v2\napp.state-dir=state'),
+  )
+  expect(file.expect).toBe('exactly-once')
+  expect(file.services.shop.env.APP_STATE_DIR).toContain('SAMSA_INSTANCE')
+  expect(init(spring('')).file.expect).toBeUndefined()
+})
+
+test('an endpoint for tokens is a dependency, and an agent of the image is not loaded', () => {
+  const { env, dependency } = init({
+    ...spring('bank.token-url=http://identity/token'),
+    '.env': 'JAVA_TOOL_OPTIONS=-Xmx1g -javaagent:/otel/agent.jar',
+  }).file.services.shop
+  expect(env).toMatchObject({ BANK_TOKEN_URL: 'http://{server}/token', JAVA_TOOL_OPTIONS: '-Xmx1g' })
+  expect(dependency).toEqual({ server: '127.0.0.1:10080' })
+})
+
+test('a variable without a default is named, unless the file replaces the key that refers to it', () => {
+  const { preparations } = init(spring('app.level=${LEVEL}\napp.size=${SIZE:1}\nspring.kafka.bootstrap-servers=${BUS}'))
+  expect(preparations.filter((line) => line.startsWith('Add'))).toEqual([expect.stringContaining('Add LEVEL to env')])
+})
+
+test("the project's SQL is offered as the setup, but does not run unasked", () => {
+  const files = { ...python("os.getenv('DATABASE_URL')"), 'db/schema.sql': 'CREATE TABLE orders (id text)' }
+  const { file, text } = init(files)
+  expect(text).toContain('\n# setup: [db/schema.sql]\n')
+  expect(file.setup).toBeUndefined()
+})
+
+test('the only compose file is read wherever it is', () => {
+  const compose = 'services: { worker: { build: .., command: python billing.py, environment: [ROLE=copier] } }'
+  expect(init({ ...python(''), 'build/compose.yaml': compose }).started).toEqual(['worker'])
+  expect(init({ ...python(''), 'a/compose.yaml': compose, 'b/compose.yaml': compose }).started).toEqual(['billing'])
+})

@@ -1,0 +1,104 @@
+/** Adds to a failed warm-up the next thing that the user must change, with its evidence and its line in the file of services. */
+
+import { ProjectError } from '../../../../project/project-error.ts'
+import { readVariables } from '../../../../project/settings/read-variables.ts'
+import { type Need, nextNeed, type Symptoms } from '../../../../verdicts/needs/next-need.ts'
+import { clientVariables } from '../../processes/command.ts'
+import type { Program } from '../program.ts'
+import type { Service } from '../service.ts'
+import { Finding, type ServiceTest } from '../service-test.ts'
+import { SetupFailure } from '../setup/setup.ts'
+import { SAMPLE_ADVICE } from './not-tested.ts'
+
+/** With these, the sample or a guess about it is not the cause. */
+const CERTAIN: readonly Need['kind'][] = ['package', 'variable', 'table', 'row', 'switch']
+
+/** Returns the error, to be thrown again. */
+export function withNextStep(service: Service, error: unknown): unknown {
+  if (!(error instanceof Finding) || error.verdict !== 'not-tested' || error instanceof SetupFailure) return error
+  const { lines, isCertain } = nextStepOf(service)
+  const own = error.details.map((line) => (isCertain ? line.replace(SAMPLE_ADVICE, '').trim() : line))
+  error.details = [...own.filter((line) => line !== ''), ...lines]
+  return error
+}
+
+/** There are no lines if nothing is known. */
+export function nextStepOf({ test, programs, ledger }: Service): {
+  readonly lines: readonly string[]
+  readonly isCertain: boolean
+} {
+  const at = (...path: readonly string[]) => (test.placeOf === undefined ? '' : ` in ${test.placeOf(...path)}`)
+  const of = ({ settings }: Program, ...path: readonly string[]) => at('services', settings.name ?? '', ...path)
+  const certain = (todo: string) => ({ lines: [`Next: ${todo}.`], isCertain: true })
+  for (const program of programs) {
+    const { name } = program.relays.find(({ failure }) => failure !== undefined)?.dependency ?? {}
+    if (name !== undefined)
+      return certain(`start the server of ${name}, or correct its address${of(program, 'dependency', name)}`)
+    if (program.activity.lifeOf(1).problem?.startsWith('could not be started'))
+      return certain(`build ${program.label}, or correct its command${of(program, 'command')}`)
+  }
+  const need = nextNeed(programs.filter(({ activity }) => activity.hasRun).map(symptomsOf))
+  const isCertain = need !== undefined && CERTAIN.includes(need.kind)
+  if (!isCertain && programs.some(({ activity }) => activity.complaints.ofInput !== undefined))
+    return {
+      lines: test.placeOf === undefined ? [] : [`Next: change the sample or its encoding${at('sample')}.`],
+      isCertain,
+    }
+  if (need === undefined) return { lines: [], isCertain }
+  const hasRenamedIds = ledger.inputs.some(({ ids }) => ids !== undefined)
+  const [name = '', value = 'VALUE'] = need.variables?.[0] ?? []
+  const { program } = need.of
+  const remedies: Partial<Record<Need['kind'], string>> = {
+    package: of(program, 'command'),
+    variable:
+      test.placeOf === undefined ? `, as in: env ${name}=${value} COMMAND` : ` under env${of(program, 'env', name)}`,
+    table: setupClause(test),
+    row: `${setupClause(test)}${hasRenamedIds ? '. If samsa renames their ids, list only the others in rename-ids' : ''}`,
+  }
+  const kind = need.kind === 'switch' ? 'variable' : need.kind === 'lookup' ? 'row' : need.kind
+  const remedy = remedies[kind] ?? (test.placeOf === undefined ? '' : `. Its settings are${of(program, 'env')}`)
+  return { lines: [need.evidence, `Next: ${need.todo}${remedy}.`], isCertain }
+}
+
+function setupClause({ placeOf, setup = [] }: ServiceTest): string {
+  const file = setup.findLast((step) => 'path' in step)
+  if (file !== undefined) return ` in ${file.path}, or in a further step of the setup`
+  return placeOf === undefined
+    ? ' with --setup FILE.sql, or --setup COMMAND'
+    : ` with a .sql file or a command, as in "setup: [tables.sql]" ${setup.length > 0 ? `in ${placeOf('setup')}` : `at the top of ${placeOf()}`}`
+}
+
+function symptomsOf(program: Program): Symptoms & { readonly program: Program } {
+  const { label, activity, settings, relays } = program
+  const failing = relays
+    .flatMap(({ tallies }) => tallies)
+    .filter(({ attempts, failures }) => failures.reduce((sum, { count }) => sum + count, 0) >= attempts)
+  return {
+    program,
+    label,
+    lines: activity.complaints.lines,
+    lastError: activity.complaints.lastError,
+    hasExited: activity.exits.length > 0,
+    hasFetched: activity.topicsOf('Fetch').length > 0,
+    hasProduced: activity.topicsOf('Produce').length > 0,
+    env: { ...process.env, ...clientVariables('set'), ...settings.env, ...assignedIn(settings.command) },
+    reads: readsOf(program),
+    failures: failing.flatMap(({ site, failures }) => failures.map((failure) => ({ ...failure, site }))),
+    emptyLookups: relays.flatMap(({ emptyLookups }) => emptyLookups),
+  }
+}
+
+/** As in `env KAFKA_ENABLED=false python3 billing.py`. */
+function assignedIn(command: readonly string[]): Readonly<Record<string, string>> {
+  return Object.fromEntries(command.flatMap((word) => (/^\w+=/.test(word) ? [word.split(/=(.*)/s, 2)] : [])))
+}
+
+/** Only a file of services says that a folder is the service's own. Any other may be too large to read. */
+function readsOf({ settings: { name, cwd, env } }: Program): Symptoms['reads'] {
+  try {
+    return name === undefined ? [] : readVariables(cwd, name, { ...clientVariables(''), ...env })
+  } catch (error) {
+    if (error instanceof ProjectError) return []
+    throw error
+  }
+}

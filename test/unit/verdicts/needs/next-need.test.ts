@@ -1,0 +1,65 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are the references of Spring
+import { expect, test } from 'vitest'
+import { nextNeed, type Symptoms } from '../../../../src/verdicts/needs/next-need.ts'
+
+const idle: Symptoms = {
+  label: 'the service',
+  lines: [],
+  lastError: undefined,
+  hasExited: false,
+  hasFetched: false,
+  hasProduced: false,
+  env: {},
+  reads: [],
+  failures: [],
+  emptyLookups: [],
+}
+const todo = (symptoms: Partial<Symptoms>) => nextNeed([{ ...idle, ...symptoms }])?.todo
+const crash = (output: string, more: Partial<Symptoms> = {}) =>
+  todo({ lines: output.split('\n'), hasExited: true, ...more })
+
+test.for([
+  ['  File "<frozen os>", line 679, in __getitem__\nKeyError: \'REGION\'', 'REGION'],
+  ['Caused by: Could not resolve placeholder \'app.base-fee\' in value "${app.base-fee}"', 'APP_BASE_FEE'],
+  ['SRCFG00011: Could not expand value LOG_LEVEL in property quarkus.log.level', 'LOG_LEVEL'],
+  ['ValidationError: 2 validation errors for Settings\ndb_url\n  Field required\nfee\n  Field required', 'DB_URL, FEE'],
+  ['env: required environment variable "API_KEY" is not set', 'API_KEY'],
+  ['required key APP_REGION missing value', 'APP_REGION'],
+  ['Error: Config validation error: "JWT_TTL" is required. "MAIL_FROM" is required', 'JWT_TTL, MAIL_FROM'],
+  ["Invalid environment variables: {\n  MAIL_FROM: [ 'Required' ]\n}", 'MAIL_FROM'],
+] as const)('a missing variable is named: %s', ([output, names]) => {
+  expect(crash(output)).toBe(`set ${names}`)
+})
+
+test.for([
+  "KeyError: 'ORDER_ID'",
+  'The variable LOG_LEVEL is not set, using the default',
+  'JoinGroup failed with MEMBER_ID_REQUIRED',
+  'TypeError [ERR_INVALID_ARG_TYPE]: the config must be a string. Received undefined',
+  'Error: API_KEY must be set',
+])('this is no missing variable: %s', (output) => {
+  expect(crash(output, { env: { API_KEY: 'a' } })).toBeUndefined()
+})
+
+test.for<[Partial<Symptoms>, string | undefined]>([
+  [{ env: { KAFKA_ENABLED: 'false' } }, 'set KAFKA_ENABLED=true'],
+  [{ env: { DISABLE_CONSUMERS: '1' } }, 'set DISABLE_CONSUMERS=0'],
+  [{ reads: [{ name: 'BROKER_TYPE', value: 'memory', file: 'a.py' }] }, 'set BROKER_TYPE=kafka'],
+  [{ env: { PUBLISHER_ENABLED: 'false' }, hasFetched: true }, 'set PUBLISHER_ENABLED=true'],
+  [{ env: { CONSUMER_ENABLED: 'false' }, hasFetched: true }, undefined],
+  [{ env: { KAFKA_SSL_ENABLED: 'false', KAFKA_ENABLE_AUTO_COMMIT: 'false', CACHE_ENABLED: 'false' } }, undefined],
+  [{ env: { KAFKA_ENABLED: 'true' }, reads: [{ name: 'KAFKA_ENABLED', value: 'false', file: 'a.py' }] }, undefined],
+])('a switch is named only if its part does nothing: %j', ([symptoms, expected]) => {
+  expect(todo(symptoms)).toBe(expected)
+})
+
+test('a missing table comes before the error that it causes, and that before a switch', () => {
+  const symptoms = { lastError: 'Error: no start', env: { KAFKA_ENABLED: 'false' } }
+  expect(crash('relation "orders" does not exist', symptoms)).toBe('create the tables')
+  expect(crash('', symptoms)).toContain('last error')
+})
+
+test('a foreign key shows a missing row', () => {
+  const failures = [{ site: 'db INSERT orders', code: '23503', text: 'violates foreign key constraint "by_user"' }]
+  expect(nextNeed([{ ...idle, failures }])).toMatchObject({ kind: 'row', evidence: expect.stringContaining('by_user') })
+})
