@@ -59,7 +59,7 @@ test('a service that cannot start gets its file, and the reason', async () => {
   expect((await init()).problem).toContain('BANK is not set')
 })
 
-test('a service that only produces is told its switch, and runs after that edit', async () => {
+test('the switch of a service that only produces is named, and it runs after that edit', async () => {
   enterProject(
     {},
     {
