@@ -1,4 +1,9 @@
-/** How to do the right thing with each of Kafka's clients. Each text is a sentence. */
+/**
+ * How to do the right thing with each of Kafka's clients. Each text is a sentence. A client's name gives only the advice that fits
+ * all its APIs. The functions that the service has called make it more exact.
+ */
+
+import type { Evidence } from './evidence.ts'
 
 export interface ClientAdvice {
   /** How to wait for a send, and to learn that it has failed. */
@@ -9,6 +14,10 @@ export interface ClientAdvice {
   readonly retry: string
   /** What to do about a consumer that stops. */
   readonly exit: string
+  /** How to commit a part of a batch. */
+  readonly batch: string
+  /** How to stop without committing unfinished work. */
+  readonly shutdown: string
   readonly earliest: string
   readonly acks: string
 }
@@ -18,6 +27,9 @@ const general: ClientAdvice = {
   commit: 'Turn auto-commit off, and commit each offset after its work.',
   retry: 'Retry until it succeeds, or exit without committing the offset.',
   exit: 'Exit with a code other than 0 when the consumer reports an error, so that the process is restarted. After an error of Metadata, a client may also wait minutes for its next refresh: lower metadata.max.age.ms.',
+  batch: 'A commit without offsets, or an automatic one, may cover all that the consumer has received.',
+  shutdown:
+    'Finish the records that the consumer has received before you close it, or commit only the offsets of finished ones.',
   earliest: 'Set auto.offset.reset=earliest.',
   acks: 'Set acks=all.',
 }
@@ -39,38 +51,86 @@ const python = {
   acks: "Pass acks='all'.",
 }
 
-const kafkajs = {
+const nodeRdkafka = {
+  ...librdkafka,
+  send: 'produce() only queues a record, and flush() can call back early: wait for each delivery report, and check its error.',
+  exit: "Exit with a code other than 0 at the consumer's 'event.error', and lower topic.metadata.refresh.interval.ms to 10000.",
+}
+
+const kafkajsProducer = {
   send: 'Await producer.send(), with one record in each call.',
-  commit:
-    'The offset is committed when eachMessage or eachBatch returns, so await every call on the way there: no forEach(async), timer or buffer. Call commitOffsets() only after the work.',
-  retry: 'Rethrow it up to eachMessage, so that the record is delivered again.',
-  exit: 'Add consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || process.exit(1)), and exit with 1 if the start fails.',
-  earliest: 'Subscribe with fromBeginning: true.',
   acks: 'Remove the option acks, whose default is all.',
 }
 
-/** The first that fits is taken, so a framework comes before its client. */
-const clients: readonly (readonly [RegExp, Partial<ClientAdvice>])[] = [
+const ofHandler = (handler: string) => ({
+  commit: `The offset is committed when ${handler} returns, so await every call on the way there: no forEach(async), timer or buffer. Call commitOffsets() only after the work.`,
+  retry: `Rethrow it up to ${handler}, so that the record is delivered again.`,
+})
+
+const RESOLVE_EACH =
+  'eachBatch resolves its whole batch when it returns. Set eachBatchAutoResolve: false, and call resolveOffset() after each record.'
+
+const eachMessage = {
+  ...ofHandler('eachMessage'),
+  batch: 'Give commitOffsets() the offset after the last finished record.',
+  shutdown:
+    'A record counts as done when eachMessage returns. At a shutdown, finish it or throw, and await consumer.disconnect().',
+}
+const eachBatch = { ...ofHandler('eachBatch'), batch: RESOLVE_EACH, shutdown: RESOLVE_EACH }
+
+const kafkajsConsumer = {
+  ...ofHandler('eachMessage or eachBatch'),
+  batch: eachMessage.batch,
+  shutdown:
+    'Do not return from eachMessage or eachBatch with unfinished records. To leave a batch early, set eachBatchAutoResolve: false, and call resolveOffset() after each record.',
+  exit: 'Add consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || process.exit(1)), and exit with 1 if the start fails.',
+  earliest: 'Subscribe with fromBeginning: true.',
+}
+
+const nestClient = {
+  send: 'emit() returns an Observable, which await ignores: write await lastValueFrom(client.emit(…)).',
+}
+
+const nestServer = {
+  commit: 'The offset is committed when the handler returns, so await every call on the way there.',
+  retry:
+    'Let the handler throw. In a @MessagePattern handler, only a KafkaRetriableException delivers the record again.',
+  shutdown: 'A record counts as done when its handler returns. At a shutdown, finish it or throw.',
+  exit: "Exit when the consumer crashes: in a subclass of ServerKafka, override bindEvents(consumer) and add consumer.on('consumer.crash', ({ payload }) => payload.restart || process.exit(1)).",
+  earliest: 'Add subscribe: { fromBeginning: true } to the options of the transport.',
+}
+
+type Table = readonly (readonly [RegExp, Partial<ClientAdvice>])[]
+
+/** By the functions that have run. All that fit are taken, so an API comes after the one on which it is built. */
+const calledApis: Table = [
+  [/(node-rdkafka|kafka-javascript)\/lib\/producer\.js/, { send: nodeRdkafka.send }],
   [
-    /@nestjs\/microservices|NestReply|^nestjs-consumer/,
-    {
-      ...kafkajs,
-      send: 'emit() returns an Observable, which await ignores: write await lastValueFrom(client.emit(…)).',
-      commit: 'The offset is committed when the handler returns, so await every call on the way there.',
-      retry:
-        'Let the handler throw. In a @MessagePattern handler, only a KafkaRetriableException delivers the record again.',
-      exit: "Exit when the consumer crashes: in a subclass of ServerKafka, override bindEvents(consumer) and add consumer.on('consumer.crash', ({ payload }) => payload.restart || process.exit(1)).",
-      earliest: 'Add subscribe: { fromBeginning: true } to the options of the transport.',
-    },
+    /(node-rdkafka|kafka-javascript)\/lib\/kafka-consumer\.js/,
+    { commit: nodeRdkafka.commit, retry: nodeRdkafka.retry, exit: nodeRdkafka.exit },
   ],
+  [/\/lib\/kafka-consumer\.js \S*commit/, { commit: 'Commit the offset only after that.', retry: general.retry }],
+  [/kafka-javascript\/lib\/kafkajs\/_producer\.js|\/kafkajs\/src\/producer\//, kafkajsProducer],
+  [/\/kafkajs\/src\/consumer\//, kafkajsConsumer],
   [
-    /@confluentinc|confluent-kafka-javascript/,
+    /kafka-javascript\/lib\/kafkajs\/_consumer\.js/,
     {
-      ...kafkajs,
+      ...kafkajsConsumer,
       exit: 'Only the logger gets the error: exit when its error() has a message with "error while consuming".',
       earliest: 'Create the consumer with fromBeginning: true.',
     },
   ],
+  [/ (processEachMessage|#messageProcessor)$/, eachMessage],
+  [/ (processEachBatch|#batchProcessor)$/, eachBatch],
+  [/@nestjs\/microservices\/client\/client-kafka\.js/, nestClient],
+  [/@nestjs\/microservices\/server\/server-kafka\.js/, nestServer],
+]
+
+/** By the names in its requests. The first that fits is taken, so a framework comes before its client. */
+const clients: Table = [
+  [/NestReply|^nestjs-consumer/, { ...kafkajsProducer, ...nestClient, ...nestServer }],
+  // Its requests are the same for its callbacks and for its promises.
+  [/confluent-kafka-javascript/, {}],
   [
     /platformatic/,
     {
@@ -79,15 +139,9 @@ const clients: readonly (readonly [RegExp, Partial<ClientAdvice>])[] = [
       earliest: "Consume with mode: 'committed' and fallbackMode: 'earliest'.",
     },
   ],
-  [
-    /node-rdkafka/,
-    {
-      ...librdkafka,
-      send: 'produce() only queues a record, and flush() can call back early: wait for each delivery report, and check its error.',
-    },
-  ],
+  [/node-rdkafka/, nodeRdkafka],
   [/rdkafka|confluent-kafka/, librdkafka],
-  [/kafkajs|^RoundRobinAssigner$/, kafkajs],
+  [/kafkajs|^RoundRobinAssigner$/, { ...kafkajsProducer, ...kafkajsConsumer }],
   [/aiokafka/, { ...python, send: 'send() only queues a record: await producer.send_and_wait().' }],
   [
     /kafka-python/,
@@ -141,7 +195,23 @@ const ofShareGroups = {
   retry: 'Retry until it succeeds, or release the record.',
 }
 
-export function adviceOfClient(names: readonly string[]): ClientAdvice {
-  const own = clients.find(([pattern]) => names.some((name) => pattern.test(name)))?.[1]
-  return { ...general, ...own, ...(names.includes('ShareFetch') && ofShareGroups) }
+const ofTransactions = {
+  commit: 'Send the offsets to the transaction, and commit it only after the work.',
+  retry: 'Abort the transaction. Then seek back to the committed offsets, or exit.',
+  batch: 'Send only those offsets to the transaction.',
+}
+
+export function adviceOfClient({
+  clientNames,
+  clientCalls = [],
+}: Pick<Evidence, 'clientNames' | 'clientCalls'>): ClientAdvice {
+  const fitting = (table: Table, names: readonly string[]) =>
+    table.flatMap(([pattern, advice]) => (names.some((name) => pattern.test(name)) ? advice : []))
+  return Object.assign(
+    { ...general },
+    fitting(clients, clientNames)[0],
+    ...fitting(calledApis, clientCalls),
+    clientNames.includes('ShareFetch') && ofShareGroups,
+    clientNames.includes('TxnOffsetCommit') && ofTransactions,
+  )
 }

@@ -1,12 +1,23 @@
-/** Names the mistake behind a failure, from the kind of damage, the fault, and the order of steps. It never decides a verdict. */
+/**
+ * Names the mistake behind a failure, from the kind of damage, the fault, and the order of steps. It never decides a verdict.
+ * A mistake is named only if steps show it, and no rule takes what the others have left.
+ */
 
-import { type Evidence, isEffect, isResponse, type TrailStep } from './evidence.ts'
+import { type Evidence, isEffect, isResponse, stepName, type TrailStep } from './evidence.ts'
 import type { StepOrder } from './step-order.ts'
+import { LEAVE } from './stopped-consumers.ts'
+import { UnfinishedWork } from './unfinished-work.ts'
 
 /** Each has a section in the recipes. */
 export type Mistake =
   | 'early-commit'
   | 'swallowed-error'
+  | 'exhausted-retries'
+  | 'ignored-timeout'
+  | 'partial-batch'
+  | 'overtaking-commit'
+  | 'unfinished-shutdown'
+  | 'abort-without-rewind'
   | 'dual-write'
   | 'early-removal'
   | 'skipping-cursor'
@@ -31,6 +42,11 @@ export interface Blame {
   readonly other?: TrailStep | undefined
   /** Set if other mistakes leave the same steps under this fault. */
   readonly isTentative?: boolean
+  /** The steps that prove it. The finding shows them. */
+  readonly shown?: readonly (TrailStep | undefined)[]
+  /** How often and for how long the service has tried the step. */
+  readonly attempts?: number
+  readonly waitedUs?: number
 }
 
 /** A correct client may have a few commits on their way when it loses its membership. */
@@ -43,7 +59,7 @@ export function diagnose(evidence: Evidence, order: StepOrder): Blame | undefine
   if (disturbance === 'garbage') return { mistake: 'blocking-record' }
   if (disturbance === 'no-offsets' && (kind === 'lost' || kind === 'changed')) return { mistake: 'skipped-backlog' }
   if (evidence.hasCrashed)
-    return ['broker', 'error', 'doubt'].includes(disturbance) ? { mistake: 'unhandled-error' } : undefined
+    return ['broker', 'error', 'outage', 'doubt'].includes(disturbance) ? { mistake: 'unhandled-error' } : undefined
   if (isStuck) return ofStandstill(evidence, order)
   if (kind === undefined) return ofCheck(evidence, order)
   const step = order.writer()
@@ -66,13 +82,41 @@ export function diagnose(evidence: Evidence, order: StepOrder): Blame | undefine
   return hasGoneOn(evidence, order) ? { mistake: 'swallowed-error', step: order.struck, other: step } : undefined
 }
 
-function ofStandstill({ hasRequests, healthy, refusedCommits }: Evidence, order: StepOrder): Blame | undefined {
-  const isCommit = (each: TrailStep) => each.kind === 'done' && !isResponse(each)
-  if (refusedCommits > REFUSED_COMMITS_MAX) return { mistake: 'retried-commit', step: order.after.findLast(isCommit) }
+function ofStandstill(evidence: Evidence, order: StepOrder): Blame | undefined {
+  if (evidence.refusedCommits > REFUSED_COMMITS_MAX)
+    return { mistake: 'retried-commit', step: order.after.findLast(isCommit) }
   const step = order.endlessRetry()
   if (step !== undefined) return { mistake: 'blocking-record', step, isTentative: step.fate !== 'failed' }
-  const consumes = healthy.some((each) => each.kind === 'receive' || isCommit(each))
-  return hasRequests && !consumes ? undefined : { mistake: 'stopped-consumer' }
+  return ofStoppedConsumer(evidence) ?? ofAbort(order)
+}
+
+/** A handler that hangs stops the fetches too, so silence proves nothing while an input is being worked on. */
+function ofStoppedConsumer({ steps, healthy, hasRequests }: Evidence): Blame | undefined {
+  const consumers = new Set(
+    healthy.filter((step) => step.kind === 'receive' || isCommit(step)).map(({ process }) => process),
+  )
+  const isIdle = ({ who }: TrailStep) => {
+    const last = steps.findLast(
+      (step) => step.who === who && (step.marks.length > 0 || step.kind === 'exit' || isCommit(step)),
+    )
+    return last === undefined || last.kind === 'done' || last.kind === 'exit'
+  }
+  const quit = steps.find(
+    (step) =>
+      step.kind === 'quit' &&
+      (consumers.has(step.process) || (consumers.size === 0 && !hasRequests)) &&
+      (stepName(step) === LEAVE || isIdle(step)),
+  )
+  return quit && { mistake: 'stopped-consumer', shown: [quit] }
+}
+
+function ofAbort(order: StepOrder): Blame | undefined {
+  const shown = order.abortWithoutRewind()
+  return shown && { mistake: 'abort-without-rewind', step: shown[0], shown }
+}
+
+function isCommit(step: TrailStep): boolean {
+  return step.kind === 'done' && !isResponse(step)
 }
 
 /** A check does not say what is wrong, so only the effect that was struck can be examined. */
@@ -89,7 +133,7 @@ function ofLoss(evidence: Evidence, order: StepOrder, step = order.missing()!): 
   const { struck } = order
   const receives = (some: readonly TrailStep[]) =>
     some.some(({ kind, process }) => kind === 'receive' && process === step.process)
-  if (receives(healthy) && !receives(evidence.steps)) return { mistake: 'stopped-consumer' }
+  if (receives(healthy) && !receives(evidence.steps)) return ofStoppedConsumer(evidence)
   const isUnheard = disturbance === 'broker' ? acks.some((each) => each >= 0) : acks.includes(0)
   if (step.kind === 'send' && isUnheard) return { mistake: 'weak-acks', step }
   if (disturbance === 'delay' || disturbance === 'race') {
@@ -97,20 +141,35 @@ function ofLoss(evidence: Evidence, order: StepOrder, step = order.missing()!): 
     if (step.kind === 'send' && read !== undefined) return { mistake: 'skipping-cursor', step: read }
     return disturbance === 'race' ? { mistake: 'race', step, other: read } : undefined
   }
-  if (order.isSkippedAfterRestart(step) && order.earlyRemoval(step) === undefined)
+  const work = UnfinishedWork.of(evidence, order, step)
+  if (work?.held === undefined && order.isSkippedAfterRestart(step) && order.earlyRemoval(step) === undefined)
     return { mistake: 'state-in-memory', step, isTentative: true }
-  const early = ofEarlyEnd(order, step)
+  const early = ofAbort(order) ?? ofEarlyEnd(order, step)
   if (early !== undefined) return early
   const refused = struck?.fate === 'failed' ? [struck.site] : []
   const repeat = order.repeatWithout(step.process, [step.site, ...refused])
-  const marker = repeat && order.markerFor(repeat)
-  if (marker !== undefined) return { mistake: 'dual-write', step: marker, other: step }
-  if (repeat !== undefined) return { mistake: 'state-in-memory', step, isTentative: true }
-  if (hasGoneOn(evidence, order))
+  const isDoneByRepeat = repeat !== undefined && repeat.atUs <= (work?.done.atUs ?? 0)
+  if (work?.held !== undefined && !isDoneByRepeat && !hasGoneOn(evidence, order)) return work.blame()
+  const skipped = repeat && ofSkippedRepeat(order, repeat, step)
+  if (skipped !== undefined) return skipped
+  const [first, ...retries] = disturbance === 'outage' ? (work?.failures ?? []) : []
+  if (retries.length > 0) {
+    const tried = { attempts: retries.length + 1, waitedUs: retries.at(-1)!.atUs - first!.atUs }
+    return { mistake: 'exhausted-retries', step: first, ...tried, shown: [first, retries.at(-1), work!.done] }
+  }
+  if (hasGoneOn(evidence, order) || first !== undefined)
     return { mistake: 'swallowed-error', step: struck ?? step, isTentative: struck === undefined }
   if (!hasRequests && healthy.every(({ kind }) => kind !== 'done')) return { mistake: 'skipped-backlog' }
-  if (disturbance === 'twice' || disturbance === 'broker' || order.surplusAt(step) > 0) return undefined
-  return { mistake: 'early-commit', step, isTentative: step !== struck }
+  if (repeat !== undefined || disturbance === 'twice' || disturbance === 'broker') return undefined
+  return order.surplusAt(step) > 0 ? undefined : work?.blame()
+}
+
+/** The input has come again, and the service has left this effect out. */
+function ofSkippedRepeat(order: StepOrder, repeat: TrailStep, effect: TrailStep): Blame | undefined {
+  const marker = order.markerFor(repeat)
+  if (marker !== undefined) return { mistake: 'dual-write', step: marker, other: effect, shown: [marker, repeat] }
+  const failure = order.failureBefore(repeat)
+  return failure && { mistake: 'state-in-memory', step: effect, isTentative: true, shown: [failure, repeat] }
 }
 
 /** Even without a fault, the service gives its input up before this effect. */
@@ -140,16 +199,16 @@ function ofWrongValue(evidence: Evidence, order: StepOrder, step: TrailStep): Bl
   if (surplus > 0) return { mistake: 'not-idempotent', step }
   if (surplus < 0 || order.earlyDone(step.process) !== undefined) return ofLoss(evidence, order)
   if (order.detour()?.kind === 'send') return ofOrder(evidence, order, step)
-  if (order.wasRolledBack(step)) return { mistake: 'state-in-memory', step, isTentative: true }
-  if (hasGoneOn(evidence, order) && struck !== undefined)
+  const shown = order.writesFromMemory(step)
+  const ofMemory = shown && ({ mistake: 'state-in-memory', step, isTentative: true, shown } as const)
+  if (order.wasRolledBack(step) && ofMemory !== undefined) return ofMemory
+  if (hasGoneOn(evidence, order) && struck !== undefined && (struck.fate !== undefined || !isEffect(struck)))
     return { mistake: 'swallowed-error', step: struck, isTentative: isEffect(struck) || order.surplusAt(struck) >= 0 }
-  return order.after.some(({ kind }) => kind === 'exit')
-    ? { mistake: 'state-in-memory', step, isTentative: true }
-    : undefined
+  return ofMemory
 }
 
 /** Whether the service got an error, and has survived it. */
 function hasGoneOn({ disturbance }: Evidence, { after, struck }: StepOrder): boolean {
   const hasExited = after.some(({ kind, who }) => kind === 'exit' && who === (struck?.who ?? who))
-  return (disturbance === 'error' || disturbance === 'doubt') && struck?.kind !== 'done' && !hasExited
+  return ['error', 'outage', 'doubt'].includes(disturbance) && struck?.kind !== 'done' && !hasExited
 }

@@ -9,13 +9,15 @@ export interface TrailStep {
   readonly process: string
   /** As in the table, without the number of its pass. */
   readonly site: string
-  /** With `done`, a process commits an offset or responds to a request. An `exit` may be a kill. */
-  readonly kind: 'receive' | 'read' | 'write' | 'send' | 'done' | 'exit'
+  /** With `done`, a process commits an offset or responds to a request. An `exit` may be a kill. For `quit`, see `StoppedConsumers`. */
+  readonly kind: 'receive' | 'read' | 'write' | 'send' | 'done' | 'abort' | 'exit' | 'quit'
   /** The numbers of the inputs and entities that it mentions. See `marksIn`. */
   readonly marks: readonly string[]
   /** Absent if it has taken effect. It is `dropped` if it never reached its server. */
   readonly fate?: 'failed' | 'dropped' | undefined
   readonly isStruck?: boolean | undefined
+  /** When its server has taken it. Only the simulator knows. */
+  readonly arrivedUs?: number | undefined
 }
 
 /** The fault, as the service sees it. After an `error` nothing has happened, and after a `doubt` something may have. */
@@ -30,6 +32,10 @@ export type Disturbance =
   | 'garbage'
   | 'no-offsets'
   | 'broker'
+  | 'outage'
+  | 'overtake'
+  | 'backlog'
+  | 'stop'
 
 export interface Evidence {
   /** The worst first. */
@@ -50,8 +56,10 @@ export interface Evidence {
   readonly hasRequests: boolean
   /** The acks of the Produce requests; -1 is all. */
   readonly acks: readonly number[]
-  /** Anything that may name Kafka's client, such as its package, its id and its assignor. */
+  /** Anything that may name Kafka's client, such as its id and its assignor, and the APIs of its requests. */
   readonly clientNames: readonly string[]
+  /** The client's functions that have run, each as `path name`. Only a recorded run of the simulator has them. */
+  readonly clientCalls?: readonly string[]
 }
 
 /** A trail keeps at most this many steps. */
@@ -67,6 +75,12 @@ export function textIn(bytes: Uint8Array | null | undefined): string {
 /** The numbers that samsa has put into its inputs, sorted. */
 export function marksIn(text: string): readonly string[] {
   return [...new Set(text.match(/(?<!\d)\d{7}(?!\d)/g))].sort()
+}
+
+/** Whether one list has all of the other. Two events of an entity share only a part of their marks. */
+export function overlap(left: readonly string[], right: readonly string[]): boolean {
+  const [fewer, more] = left.length < right.length ? [left, right] : [right, left]
+  return fewer.length > 0 && fewer.every((mark) => more.includes(mark))
 }
 
 export function isEffect({ kind }: TrailStep): boolean {

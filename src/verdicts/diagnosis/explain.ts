@@ -36,10 +36,12 @@ export function explain(
     const whose =
       inputs.find((input) => names.includes(input)) ?? (order.isOfHurt(step) ? inputs[0] : undefined) ?? names[0]
     const what = `${stepName(step)}${order.isRepeat(step) ? ' again' : ''}${whose === undefined ? '' : ` (${whose})`}`
-    return { atUs: step.atUs, who: step.who, what: what + (step.fate === undefined ? '' : fates[step.fate]) }
+    const fate = step.fate === undefined ? '' : fates[step.fate]
+    return { atUs: step.atUs, who: step.who, what: what + fate, ...(proof.includes(step) && { isDecisive: true }) }
   }
   const events = eventsIn(timeline)
-  const steps = tellingSteps(evidence, order, blamed).slice(0, SHOWN_MAX - events.length)
+  const proof = blame?.shown?.flatMap((step) => step ?? []) ?? []
+  const steps = [...new Set([...proof, ...tellingSteps(evidence, order, blamed)])].slice(0, SHOWN_MAX - events.length)
   return {
     diagnosis: blame && diagnosisOf(blame, evidence),
     steps: [...evidence.steps.filter((step) => steps.includes(step)).map(entryOf), ...events].sort(
@@ -60,7 +62,8 @@ function tellingSteps(
   const hasTooMany = differences[0]?.kind === 'doubled' || differences[0]?.kind === 'added'
   const before = steps.slice(0, steps.length - after.length + 1)
   // Without marks, only their time ties steps to the input.
-  const near = own.length > 0 ? [] : before.filter(({ who }) => who === struck?.who).slice(-NEAR_MAX)
+  const near =
+    own.length > 0 ? [] : before.filter(({ who, kind }) => who === struck?.who && kind !== 'quit').slice(-NEAR_MAX)
   const ofBlamed = blamed.flatMap(({ site, marks }) => {
     const there = (some: readonly TrailStep[]) => some.filter((step) => step.site === site)
     if (marks.length > 0) return [there(own)[0], there(own).find((step) => order.isRepeat(step)) ?? there(own)[1]]

@@ -16,6 +16,8 @@ type Words = readonly [cause: string, remedy: string]
 const INBOX =
   "Insert the input's id into a table with a unique key in the same transaction, and skip this write if the id is already there."
 
+const FAIL_REQUEST = 'Respond with a status of 500, so that the sender repeats the request.'
+
 const words: Readonly<Record<Mistake, (terms: Terms) => Words>> = {
   'early-commit'({ step, other: work = step, client, responds }) {
     const wait = work!.kind === 'send' ? client.send : `Wait for the result of ${named(work)}.`
@@ -26,7 +28,31 @@ const words: Readonly<Record<Mistake, (terms: Terms) => Words>> = {
   },
   'swallowed-error': ({ step, client, responds, disturbance }) => [
     `${named(step)} ${disturbance === 'doubt' ? 'got no response, although it may have happened,' : 'failed,'} and the service gave it up and went on.`,
-    `Do not go on after this error. ${responds ? 'Respond with a status of 500, so that the sender repeats the request.' : client.retry}${step?.kind === 'send' ? ` Also check that the error reaches your code. ${client.send}` : ''}`,
+    `Do not go on after this error. ${responds ? FAIL_REQUEST : client.retry}${step?.kind === 'send' ? ` Also check that the error reaches your code. ${client.send}` : ''}`,
+  ],
+  'exhausted-retries': ({ step, attempts, waitedUs, client, responds }) => [
+    `${named(step)} failed ${attempts} times in ${seconds(waitedUs)}, and the service then gave it up and went on.`,
+    `An outage can outlast any number of retries, so do not go on after the last. ${responds ? FAIL_REQUEST : client.retry}`,
+  ],
+  'ignored-timeout': ({ step, waitedUs, client, responds }) => [
+    `${named(step)} had no result after ${seconds(waitedUs)}, and the service went on without it.`,
+    `Treat the end of the wait as an error. ${responds ? FAIL_REQUEST : client.retry}`,
+  ],
+  'partial-batch': ({ other, client }) => [
+    `One commit covered several records, although ${named(other)} had been done only for some of them.`,
+    `Commit only the offsets of finished records, for each partition by itself, or commit once after the whole batch. ${client.batch}`,
+  ],
+  'overtaking-commit': ({ other }) => [
+    `A later record was finished first, and its commit also covered one that still waited for ${named(other)}.`,
+    'A commit covers all lower offsets of its partition. Keep the open offsets of each partition, and commit only up to the lowest.',
+  ],
+  'unfinished-shutdown': ({ other, client, responds }) => [
+    `After SIGTERM, the ${responds ? 'request was accepted' : 'offset was committed'} although ${named(other)} had not succeeded.`,
+    responds ? 'Finish the open requests before the exit, and refuse those that are not finished.' : client.shutdown,
+  ],
+  'abort-without-rewind': () => [
+    'The transaction was aborted, and the consumer went on from its position, so the inputs of that transaction never came again.',
+    'An abort does not move the consumer. After it, seek each partition back to its committed offset, or exit.',
   ],
   'dual-write': ({ step, other }) => [
     `${named(step)} had happened, and ${named(other)} had not. When the input came again, the service took it for done.`,
@@ -117,7 +143,7 @@ export function diagnosisOf(blame: Blame, evidence: Evidence): Diagnosis {
   const at = own.findIndex(({ site }) => site === step!.site)
   const distance = (each: TrailStep) => Math.abs(each.atUs - (own[at]?.atUs ?? 0))
   const [done] = own.filter(({ kind }) => kind === 'done').sort((a, b) => distance(a) - distance(b))
-  const terms = { client: adviceOfClient(evidence.clientNames), responds: done !== undefined && isResponse(done) }
+  const terms = { client: adviceOfClient(evidence), responds: done !== undefined && isResponse(done) }
   const [cause, remedy] = words[mistake]({ ...evidence, ...blame, ...terms })
   return { mistake, site: step?.site, cause, remedy, ...(isTentative && { isTentative }) }
 }
@@ -138,6 +164,10 @@ function idempotence({ differences, responds, clientNames }: Terms): string {
   return clientNames.includes('ShareFetch')
     ? 'A share group delivers at least once, because its acknowledgements cannot be part of a transaction. Use a consumer group.'
     : 'Commit the offsets in the transaction of the outputs, with a transactional id for each input partition.'
+}
+
+function seconds(us = 0): string {
+  return `${(us / 1_000_000).toFixed(us < 10_000_000 ? 1 : 0)} s`
 }
 
 function named(step: TrailStep | undefined): string {

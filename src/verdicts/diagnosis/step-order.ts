@@ -1,11 +1,12 @@
 /** Answers questions about the order of a failed run's steps, compared with that of a healthy run. */
 
 import { groupBy } from '../../world/maps.ts'
-import { type Evidence, isEffect, marksIn, stepName, type TrailStep, writersOf } from './evidence.ts'
+import { type Evidence, isEffect, marksIn, overlap, stepName, type TrailStep, writersOf } from './evidence.ts'
 import { rolledBack } from './rollbacks.ts'
 
 /** A step that comes this much more often than usual is being retried without end. */
 const ENDLESS_REPEATS = 3
+const JOB_PAUSE_US = 30_000_000
 const REMOVES = / (UPDATE|DELETE|findAndModify) /i
 
 export class StepOrder {
@@ -47,7 +48,7 @@ export class StepOrder {
     const polls = [...groupBy(idle, ({ site }) => site).values()].filter(
       (all) => all.length > 1 || all[0]!.kind === 'read',
     )
-    this.#polled = new Set(polls.map(([step]) => tableOf(step!)))
+    this.#polled = new Set([...polls.map(([step]) => step!), ...stepsOfJobs(healthy)].map(tableOf))
   }
 
   readonly isOfHurt = ({ marks }: TrailStep): boolean => overlap(marks, this.hurt)
@@ -135,9 +136,54 @@ export class StepOrder {
     const { steps } = this.#evidence
     const writes = steps
       .slice(0, steps.indexOf(repeat))
-      .filter((step) => step.kind === 'write' && step.process === repeat.process && !step.fate)
+      .filter((step) => step.kind === 'write' && step.process === repeat.process)
+      .filter((step) => !step.fate && !this.#rolledBack.has(step))
     const own = writes.filter(this.isOfHurt)
-    return own.find((step) => tableOf(step) === tableOf(repeat)) ?? own[0] ?? writes.at(-1)
+    return (
+      own.find((step) => tableOf(step) === tableOf(repeat)) ??
+      own[0] ??
+      writes.findLast(({ marks }) => marks.length === 0)
+    )
+  }
+
+  /** The failed step of the hurt input, if the same incarnation has got that input again, and asked no server about it. */
+  failureBefore(repeat: TrailStep): TrailStep | undefined {
+    const own = this.#evidence.steps.filter(({ who }) => who === repeat.who)
+    const at = own.indexOf(repeat)
+    const failed = own.findLastIndex(({ fate }, index) => index < at && fate === 'failed')
+    const hasAsked = own.slice(at).some((step) => step.kind === 'read' && this.isOfHurt(step))
+    return hasAsked || own.slice(failed, at).some(({ kind }) => kind === 'exit') ? undefined : own[failed]
+  }
+
+  /**
+   * Two writes of the hurt entity with an exit or a rollback between them, if their process reads no table that it writes. The value of
+   * the second can then come only from its input and from memory.
+   */
+  writesFromMemory(write: TrailStep): readonly TrailStep[] | undefined {
+    const own = this.#evidence.steps.filter(({ process }) => process === write.process)
+    const stored = new Set(own.filter(({ kind }) => kind === 'write').map(tableOf))
+    if (own.some((step) => step.kind === 'read' && stored.has(tableOf(step)) && !this.#polled.has(tableOf(step))))
+      return undefined
+    const all = own.filter(({ site }) => site === write.site)
+    const writes =
+      all.some(this.isOfHurt) && this.#evidence.differences[0]!.inputs.length > 0 ? all.filter(this.isOfHurt) : all
+    const exit = own.findIndex(({ kind }) => kind === 'exit')
+    const first =
+      writes.find((step) => this.#rolledBack.has(step) || step.fate === 'failed') ??
+      writes.findLast((step) => own.indexOf(step) < exit)
+    const second = first && writes[writes.indexOf(first) + 1]
+    return second && [first, second]
+  }
+
+  /** The abort after which its incarnation has committed later work, without handling the hurt input again. */
+  abortWithoutRewind(): readonly TrailStep[] | undefined {
+    const abort = (this.struck ? this.after : this.#evidence.steps).findLast(({ kind }) => kind === 'abort')
+    if (abort === undefined) return undefined
+    const own = this.#evidence.steps.filter(({ who }) => who === abort.who)
+    const later = own.slice(own.indexOf(abort) + 1)
+    const end = later.findIndex(({ kind, fate }) => kind === 'exit' || (kind === 'done' && !fate))
+    const isRepeated = later.some((step) => step.kind !== 'done' && this.isOfHurt(step))
+    return isRepeated || later[end]?.kind === 'exit' ? undefined : [abort, ...later.slice(end, end + 1)]
   }
 
   /** The step with which a relay takes a row out of its table, if that comes before this effect. */
@@ -215,16 +261,22 @@ export class StepOrder {
   }
 }
 
+/** The steps that come long after all work, and use a table that the inputs fill. A rare job may run only once. */
+function stepsOfJobs(healthy: readonly TrailStep[]): readonly TrailStep[] {
+  const fills = healthy.filter(({ kind, marks, site }) => kind === 'write' && marks.length > 0 && !REMOVES.test(site))
+  const filled = new Set(fills.map(tableOf))
+  return healthy.filter(
+    (step, at) =>
+      step.marks.length === 0 &&
+      filled.has(tableOf(step)) &&
+      step.atUs - (healthy[at - 1]?.atUs ?? step.atUs) >= JOB_PAUSE_US,
+  )
+}
+
 /** The steps with marks, grouped by their site and their marks. */
 function alike(steps: readonly TrailStep[]): readonly (readonly TrailStep[])[] {
   const marked = steps.filter(({ marks }) => marks.length > 0)
   return [...groupBy(marked, ({ site, marks }) => `${site} ${marks}`).values()]
-}
-
-/** Whether one list has all of the other. Two events of an entity share only a part of their marks. */
-function overlap(left: readonly string[], right: readonly string[]): boolean {
-  const [fewer, more] = left.length < right.length ? [left, right] : [right, left]
-  return fewer.length > 0 && fewer.every((mark) => more.includes(mark))
 }
 
 function tableOf(step: TrailStep): string {

@@ -17,7 +17,7 @@ const LINES_MAX = 18
 const NOTES_MAX = 3
 const CODE_LINES_MAX = 5
 const OF_STANDSTILLS = 'Where the service stays stuck, the inputs that wait and the totals are not judged.'
-const UNKNOWN = 'samsa cannot tell the mistake from these steps. The report has the whole story.'
+const UNKNOWN = 'The cause is not known, because these steps do not show one. The report has the whole story.'
 
 /** All of a finding but its entry, which needs its last failure. So it can be printed as soon as the first is known. */
 export function findingLines({ id, failures, command, whyUndiagnosed = UNKNOWN }: Finding): readonly string[] {

@@ -1,7 +1,7 @@
 /** The files of an application. Each is read and compiled once in a thread, when it is first needed. */
 
 import { SourceMap, type SourceMapping } from 'node:module'
-import { delimiter, dirname, extname, join, resolve } from 'node:path'
+import { delimiter, dirname, extname, resolve } from 'node:path'
 import { compileFunction } from 'node:vm'
 import type { TsConfigResult } from 'get-tsconfig'
 import { readText } from '../../../project/project-files.ts'
@@ -11,6 +11,7 @@ import { withPrismaHooks } from '../prisma/runtime-hooks.ts'
 import { withoutSandbox } from '../sandbox/sandbox.ts'
 import { slowWork } from '../slow-work.ts'
 import { ConstEnumFinder } from './compile/const-enums.ts'
+import { discardingStatement } from './compile/discarded-calls.ts'
 import { LINK, type ModuleSyntax, rewriteModule, rewriteScript } from './compile/module-syntax.ts'
 import { compileError, type Transpiled, TypeScriptProject, transpile } from './compile/typescript.ts'
 import { type Condition, isPackageFile, Resolver } from './resolver.ts'
@@ -32,6 +33,8 @@ export type Dialect = 'node' | 'bundler' | 'commonjs' | 'no-interop'
 export interface SourceFile extends Partial<Transpiled> {
   /** Takes the values of `parameters`. Returns the function of a CommonJS module, or the generator function of an ES module. */
   instantiate(...values: unknown[]): (...values: unknown[]) => unknown
+  /** What the places in its stack traces refer to. */
+  readonly evaluated: string
   /** Undefined for a CommonJS module. */
   readonly syntax?: ModuleSyntax
   readonly dialect: Dialect
@@ -95,9 +98,9 @@ export class SourceFiles {
     return [...this.#files.keys()].filter((path) => !isPackageFile(path))
   }
 
-  hasLoaded(packageName: string): boolean {
-    const folder = join('node_modules', packageName, '/')
-    return [...this.#files.keys()].some((path) => path.includes(folder))
+  /** For the call at a place in a stack trace, the offset of the statement that drops its result, if one does. */
+  discardingStatement(path: string, line: number, column: number): number | undefined {
+    return withoutSandbox(() => discardingStatement(this.at(path).evaluated, line, column))
   }
 
   /** The line in the source for a place in a stack trace. Returns undefined if the file is not the application's. */
@@ -114,7 +117,7 @@ export class SourceFiles {
     const source = text.replace(/^\ufeff?(#!.*)?/, '')
     if (/\.(json|txt)$/.test(path)) {
       const value = `${extname(path) === '.json' ? 'JSON.parse' : ''}(${JSON.stringify(source)})`
-      return { instantiate: wrapped('function ()', `module.exports = ${value}`, path), dialect: 'node' }
+      return { ...wrapped('function ()', `module.exports = ${value}`, path), dialect: 'node' }
     }
     const isModule =
       /\.m[jt]s$/.test(path) || (!/\.c[jt]s$/.test(path) && this.#resolver.manifestOf(dirname(path))?.type === 'module')
@@ -142,12 +145,12 @@ export class SourceFiles {
         ? `\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString('base64')}`
         : ''
     const asScript = (): SourceFile => {
-      const instantiate = wrapped(
+      const compiled = wrapped(
         'function (exports, require, module, __filename, __dirname)',
         rewriteScript(code) + comment,
         path,
       )
-      return { ...text, instantiate, dialect: map === undefined ? 'node' : dialect }
+      return { ...text, ...compiled, dialect: map === undefined ? 'node' : dialect }
     }
     const asModule = (): SourceFile => {
       const syntax = rewriteModule(code)
@@ -155,7 +158,7 @@ export class SourceFiles {
         ...text,
         syntax,
         dialect,
-        instantiate: wrapped(`${syntax.isAsync ? 'async ' : ''}function* ()`, syntax.body + comment, path),
+        ...wrapped(`${syntax.isAsync ? 'async ' : ''}function* ()`, syntax.body + comment, path),
       }
     }
     let problem = ''
@@ -178,8 +181,9 @@ function dialectOf(config: TsConfigResult | undefined): Dialect {
 }
 
 /** The code gets a function of its own, because it may declare one of the parameters. The parentheses spare V8 a second pass. */
-function wrapped(head: string, code: string, filename: string): SourceFile['instantiate'] {
-  return compileFunction(`return (${head} {${code}\n})`, parameters, { filename }) as SourceFile['instantiate']
+function wrapped(head: string, code: string, filename: string): Pick<SourceFile, 'instantiate' | 'evaluated'> {
+  const evaluated = `return (${head} {${code}\n})`
+  return { evaluated, instantiate: compileFunction(evaluated, parameters, { filename }) as SourceFile['instantiate'] }
 }
 
 /** Only the first process would otherwise pay for the random numbers and timers of the work. */

@@ -4,7 +4,7 @@ import { apis } from '../../../protocol/apis.ts'
 import type { Plan } from '../../../sim/plan/plan.ts'
 import type { RunResult, Violation } from '../../../sim/run/verdict.ts'
 import { processEntries } from '../../../sim/story/process-story.ts'
-import type { Disturbance, Evidence, TrailStep } from '../../../verdicts/diagnosis/evidence.ts'
+import type { Disturbance, Evidence } from '../../../verdicts/diagnosis/evidence.ts'
 import { explain } from '../../../verdicts/diagnosis/explain.ts'
 import { damagesOf, writersIn } from '../../../verdicts/findings/damage.ts'
 import type { CodeLine, Explanation } from '../../../verdicts/findings/failure.ts'
@@ -14,12 +14,9 @@ import type { ApplicationCode } from '../code/application-code.ts'
 import type { Baseline } from '../compare/comparison.ts'
 import { FEEDER } from '../inputs/samples.ts'
 import type { RunningApplication } from '../run/running-application.ts'
-import { originOfConsumer } from '../sandbox/call-origins.ts'
+import { clientCalls, originOfConsumer } from '../sandbox/call-origins.ts'
+import { blamedLines } from './blamed-lines.ts'
 import type { RunStep } from './run-trail.ts'
-
-/** How many calls are shown of the blamed step, and of one that takes part. */
-const CALLS_SHOWN = [3, 2]
-const CLIENT_PACKAGES = ['@nestjs/microservices', '@confluentinc/kafka-javascript', 'node-rdkafka', 'kafkajs']
 
 const disturbances: Readonly<Record<string, Disturbance>> = {
   'process-kill': 'kill',
@@ -58,7 +55,8 @@ export function withExplanation(result: RunResult, { plan, running, baseline, co
     refusedCommits: trail.refusedCommits.count,
     hasRequests: running.participation.parts.some(({ isCalled }) => isCalled),
     acks: [...trail.acks],
-    clientNames: [...trail.clientNames, ...CLIENT_PACKAGES.filter((name) => code.files.hasLoaded(name))],
+    clientNames: [...trail.clientNames],
+    clientCalls: clientCalls(),
   }
   const entries = processEntries(result.timeline, violation).filter(({ who }) => !who.startsWith(`${FEEDER}-`))
   const {
@@ -66,10 +64,7 @@ export function withExplanation(result: RunResult, { plan, running, baseline, co
     blamed,
     steps: shown,
   } = explain(evidence, entries, (mark) => baseline.expectation.names.in(mark)[0])
-  const lines = blamed
-    .map((step) => linesOf(step, steps, code))
-    .filter(({ length }) => length > 0)
-    .flatMap((calls, at) => calls.slice(0, CALLS_SHOWN[at]))
+  const lines = blamedLines(blamed, diagnosis?.mistake, steps, code)
   const ofError = () => entries.flatMap(({ errorAt }) => errorAt ?? []).slice(0, 1)
   const ofConsumer = () => code.linesOf(originOfConsumer(steps.findLast(({ isStruck }) => isStruck)?.who)).slice(0, 1)
   const ofRecorded = result.timeline.length > 0 && {
@@ -115,14 +110,6 @@ function withRefusal(steps: readonly RunStep[], { faults }: Plan): readonly RunS
   const kind = trigger.api === apis.produce.key ? 'send' : 'done'
   const refused = steps.findLast((step) => step.kind === kind && step.fate === 'failed')
   return steps.map((step) => (step === refused ? { ...step, isStruck: true } : step))
-}
-
-/** A step that has not happened has the code of another at its site. */
-function linesOf(blamed: TrailStep, steps: readonly RunStep[], code: ApplicationCode): readonly CodeLine[] {
-  const there = steps.filter(({ site, origin }) => site === blamed.site && origin !== undefined)
-  // The commits that a client makes by itself all go back to the one call that has started it.
-  if (blamed.kind === 'done' && there.length > 1 && there[0]!.origin === there[1]!.origin) return []
-  return code.linesOf((there.find((step) => step === blamed) ?? there.at(-1))?.origin ?? [])
 }
 
 function distinct(lines: readonly CodeLine[]): readonly CodeLine[] {

@@ -8,12 +8,13 @@ import type { FactOf } from '../../../sim/model/facts.ts'
 import type { ObservedModel } from '../../../sim/programs/program.ts'
 import { marksIn, STEPS_MAX, type TrailStep, textIn } from '../../../verdicts/diagnosis/evidence.ts'
 import { RefusedCommits } from '../../../verdicts/diagnosis/refused-commits.ts'
+import { StoppedConsumers } from '../../../verdicts/diagnosis/stopped-consumers.ts'
 import { routeOf } from '../../../verdicts/sites/routes.ts'
 import { getOrInsert } from '../../../world/maps.ts'
 import { siteOf, topicsIn } from '../compare/site-recorder.ts'
 import type { Party, StepDetails, StepResult } from '../network/party.ts'
 import type { CommittedRecords } from '../run/committed-records.ts'
-import { currentOrigin, type Origin, originOfQueued } from '../sandbox/call-origins.ts'
+import { currentOrigin, endStart, type Origin, originOfQueued } from '../sandbox/call-origins.ts'
 import { offsetsIn } from '../story/process-lines.ts'
 
 type Instance = Pick<Party, 'name' | 'process'>
@@ -31,6 +32,8 @@ interface Noted extends Pick<Step, 'process' | 'instance' | 'name'> {
   texts?: (() => readonly string[]) | undefined
   fate?: TrailStep['fate']
   isStruck?: boolean
+  isAbort?: boolean
+  arrivedUs?: number
 }
 
 /** A consumer that is stuck fetches its records again and again. */
@@ -44,6 +47,7 @@ export class RunTrail {
   servedText = ''
   readonly #nowUs: () => number
   readonly #noted: Noted[] = []
+  readonly #stopped = new StoppedConsumers()
   /** By instance and kind: the steps that have not reached their server, and the last that has. */
   readonly #open = new Map<string, Noted[]>()
   readonly #arrived = new Map<string, Noted | undefined>()
@@ -58,6 +62,7 @@ export class RunTrail {
   /** The input begins now. */
   begin(): void {
     this.#noted.length = 0
+    endStart()
   }
 
   noteStep(step: Step, verdict: CallVerdict | undefined, { text, origin }: StepDetails = {}): void {
@@ -86,6 +91,7 @@ export class RunTrail {
 
   noteExit({ name, process }: Instance): void {
     this.#add({ step: 'exit', instance: name, process })
+    this.#stopped.noteExit(name)
     for (const key of this.#open.keys()) if (key.startsWith(`${name} `)) this.#open.delete(key)
   }
 
@@ -107,6 +113,18 @@ export class RunTrail {
       })
     }
     model.listen({
+      Request: (fact) => {
+        const { api, body } = fact.request
+        const instance = instanceOf(fact)
+        if (instance === undefined) return
+        this.#stopped.note(
+          { who: instance.name, process: instance.process },
+          api.name,
+          body as Record<string, unknown>,
+          this.#nowUs(),
+        )
+        if (api.name === 'TxnOffsetCommit') this.clientNames.add(api.name)
+      },
       ApiVersionsRequest: ({ body }) => this.clientNames.add(body.clientSoftwareName),
       ProduceRequest: (fact) => {
         if (instanceOf(fact) !== undefined) this.acks.add(fact.body.acks)
@@ -114,7 +132,7 @@ export class RunTrail {
       },
       OffsetCommitRequest: commits('commit'),
       TxnOffsetCommitRequest: commits('send-offsets'),
-      EndTxnRequest: (fact) => arrive(fact, 'end-transaction', {}),
+      EndTxnRequest: (fact) => arrive(fact, 'end-transaction', { isAbort: !fact.body.committed }),
       Response: ({ request, body }) => {
         this.refusedCommits.note(request.api.name, body)
         const noted = this.#ofRequests.get(request)
@@ -133,8 +151,8 @@ export class RunTrail {
 
   /** `reads` are the sites that change nothing. Only its request names the topic of a send, so one that never left gets `topic`. */
   steps(reads: ReadonlySet<string>, topic?: string): readonly RunStep[] {
-    return this.#noted.flatMap((noted) => {
-      const { step, atUs, instance: who, process, fate, isStruck, texts = () => [''] } = noted
+    const taken = this.#noted.flatMap((noted) => {
+      const { step, atUs, arrivedUs, instance: who, process, fate, isStruck, texts = () => [''] } = noted
       const target =
         step === 'effect'
           ? noted.target && routeOf(noted.target)
@@ -144,11 +162,24 @@ export class RunTrail {
           ? `${process}: receive from ${target!.replace(/-\d+$/, '')}`
           : step === 'exit'
             ? `${process}: exit`
-            : siteOf({ ...noted, step, target })
+            : noted.isAbort
+              ? `${process}: abort the transaction`
+              : siteOf({ ...noted, step, target })
       const origin = (step === 'send' ? originOfQueued(who, target?.split(' ')[0] ?? '') : undefined) ?? noted.origin
-      const common = { atUs, who, process, site, kind: kindOf(noted, reads.has(site)), fate, isStruck, origin }
+      const common = {
+        atUs,
+        arrivedUs,
+        who,
+        process,
+        site,
+        kind: kindOf(noted, reads.has(site)),
+        fate,
+        isStruck,
+        origin,
+      }
       return texts().map((text) => ({ ...common, marks: marksIn(text) }))
     })
+    return [...taken, ...this.#stopped.steps(this.#nowUs()).map((step) => ({ ...step, origin: undefined }))]
   }
 
   #add(step: Omit<Noted, 'atUs'>): Noted {
@@ -168,6 +199,7 @@ export class RunTrail {
       1,
     )
     if (noted?.fate === 'dropped') noted.fate = undefined
+    if (noted !== undefined) noted.arrivedUs = this.#nowUs()
     this.#arrived.set(key, noted)
     return noted
   }
@@ -190,7 +222,8 @@ function keyOf(instance: string, { step, name, target }: Pick<Step, 'step' | 'na
   return step === 'effect' ? `${instance} ${name} ${target}` : `${instance} ${step}`
 }
 
-function kindOf({ step, name }: Noted, isRead: boolean): TrailStep['kind'] {
+function kindOf({ step, name, isAbort }: Noted, isRead: boolean): TrailStep['kind'] {
+  if (isAbort) return 'abort'
   if (step === 'send' || step === 'receive' || step === 'exit') return step
   return step !== 'effect' || name === RESPOND ? 'done' : isRead ? 'read' : 'write'
 }

@@ -6,6 +6,7 @@
  */
 
 import { createHook, executionAsyncResource } from 'node:async_hooks'
+import { getOrInsert } from '../../../world/maps.ts'
 import { currentSandbox } from './sandbox.ts'
 
 export interface OwnCall {
@@ -14,19 +15,26 @@ export interface OwnCall {
   readonly column: number
   /** The place at which the calling function begins. */
   readonly caller: string
+  /** Set if it has not called the function of the call before it, but has passed that on as a callback. */
+  readonly hasPassedCallback?: true
 }
 
 /** The innermost call comes first. */
 export type Origin = readonly OwnCall[]
 
 const FRAMES_MAX = 40
-const CALLS_MAX = 8
+const CALLS_MAX = 16
+const OF_CLIENTS = /node_modules.*kafka/
 
 const origins = new WeakMap<object, Origin>()
 /** For the clients that send from threads of their own, by instance and topic. */
 const queued = new Map<string, Origin | undefined>()
 /** By instance. */
 const consumers = new Map<string | undefined, Origin>()
+/** The places of all own calls, and of those that were made before the input began. */
+const places = { all: new Set<string>(), ofStart: new Set<string>() }
+/** The functions of Kafka's clients that have been on a stack, by their file. */
+const clientFunctions = new Map<string, Set<string | null>>()
 let isOwnFile: ((path: string) => boolean) | undefined
 
 const hook = createHook({ init: (_id, _type, _trigger, resource) => rememberOrigin(resource) })
@@ -42,6 +50,9 @@ export async function withOrigins<T>(isOwn: (path: string) => boolean, work: () 
     isOwnFile = undefined
     queued.clear()
     consumers.clear()
+    places.all.clear()
+    places.ofStart.clear()
+    clientFunctions.clear()
   }
 }
 
@@ -53,7 +64,31 @@ export function currentOrigin(): Origin | undefined {
   if (calls.length === 0) return inherited
   // A function that resumes after an `await` still has the callers with which it began.
   const resumed = inherited?.findIndex(({ caller }) => caller === calls.at(-1)!.caller) ?? -1
-  return [...calls, ...(resumed < 0 ? [] : inherited!.slice(resumed + 1))].slice(0, CALLS_MAX)
+  const [next, ...outer] = inherited?.slice(resumed + 1) ?? []
+  if (next === undefined) return calls.slice(0, CALLS_MAX)
+  return [...calls, resumed < 0 ? { ...next, hasPassedCallback: true as const } : next, ...outer].slice(0, CALLS_MAX)
+}
+
+/** The input begins now. */
+export function endStart(): void {
+  for (const place of places.all) places.ofStart.add(place)
+}
+
+/** Whether this call was also made before the input began, or has started a consumer. It then belongs to no input. */
+export function isOfStart(call: OwnCall): boolean {
+  const place = placeOf(call)
+  return places.ofStart.has(place) || [...consumers.values()].some(([first]) => placeOf(first!) === place)
+}
+
+/** Each as `path name`, with slashes. */
+export function clientCalls(): readonly string[] {
+  return [...clientFunctions].flatMap(([path, names]) =>
+    [...names].map((name) => `${path.replaceAll('\\', '/')} ${name}`),
+  )
+}
+
+function placeOf({ path, line, column }: OwnCall): string {
+  return `${path}:${line}:${column}`
 }
 
 /** Lets an object, such as the bytes of a request, carry the current origin to a later event. */
@@ -99,8 +134,11 @@ function callsOnStack(isOwn: (path: string) => boolean): Origin {
   // V8 returns text if it is already preparing another trace.
   return (Array.isArray(stack) ? stack : []).flatMap((site) => {
     const path = site.getFileName() ?? ''
+    if (OF_CLIENTS.test(path)) getOrInsert(clientFunctions, path, () => new Set()).add(site.getFunctionName())
     if (site.isAsync() || !isOwn(path)) return []
     const caller = `${path}:${site.getEnclosingLineNumber()}:${site.getEnclosingColumnNumber()}`
-    return { path, line: site.getLineNumber()!, column: site.getColumnNumber()!, caller }
+    const call = { path, line: site.getLineNumber()!, column: site.getColumnNumber()!, caller }
+    places.all.add(placeOf(call))
+    return call
   })
 }

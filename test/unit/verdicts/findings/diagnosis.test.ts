@@ -11,6 +11,7 @@ import {
 import { explain } from '../../../../src/verdicts/diagnosis/explain.ts'
 import { RefusedCommits } from '../../../../src/verdicts/diagnosis/refused-commits.ts'
 import { mistakes } from '../../../../src/verdicts/diagnosis/remedies.ts'
+import { StoppedConsumers } from '../../../../src/verdicts/diagnosis/stopped-consumers.ts'
 import { lastingDifferences } from '../../../../src/verdicts/findings/standstill.ts'
 import type { Difference } from '../../../../src/verdicts/judge/difference.ts'
 
@@ -26,17 +27,23 @@ const sites: Record<string, readonly [string, TrailStep['kind']]> = {
   receive: ['receive from orders', 'receive'],
   respond: ['respond', 'done'],
   exit: ['exit', 'exit'],
+  abort: ['abort the transaction', 'abort'],
+  leave: ['leave the group', 'quit'],
+  silence: ['fetch for the last time', 'quit'],
 }
 
-/** A digit names the input of a step. The fault makes it fail (!), drops it (?), or lets it take effect (*). */
+/**
+ * Digits name the inputs of a step. The fault makes it fail (!), drops it (?), or lets it take effect (*). Each dot before it is a
+ * second.
+ */
 function stepsOf(text: string): readonly TrailStep[] {
-  return [...text.matchAll(/([a-z]+)(\d)?([!?*])?/g)].map(([, name, input, fault = ''], atUs) => ({
-    atUs,
+  return [...text.matchAll(/([a-z]+)(\d*)([!?*])?/g)].map(({ 1: name, 2: inputs, 3: fault = '', index }, at) => ({
+    atUs: at + 1_000_000 * (text.slice(0, index).split('.').length - 1),
     who: 'shop-1',
     process: 'shop',
     site: `shop: ${sites[name!]![0]}`,
     kind: sites[name!]![1],
-    marks: input === undefined ? [] : [`100100${input}`],
+    marks: [...inputs!].map((input) => `100100${input}`),
     isStruck: fault !== '',
     fate: fault === '!' ? 'failed' : fault === '?' ? 'dropped' : undefined,
   }))
@@ -75,6 +82,7 @@ test.for<readonly [string, string, Disturbance, string, string]>([
   ['early-commit commit', 'lost invoices', 'error', 'commit1 send1', 'commit1 send1!'],
   ['early-commit send', 'lost invoices', 'kill', BOTH, 'insert1 send1? commit1 insert2 exit insert2 send2'],
   ['dual-write insert', 'lost invoices', 'kill', BOTH, 'insert1 send1? exit insert1 commit1'],
+  ['dual-write insert', 'lost invoices', 'kill', 'insert1 send1 respond1', 'insert1 send1? insert1 respond1 exit'],
   ['dual-write insert', 'lost invoices', 'error', BOTH, 'insert1 send1! insert1 insert2 send2 commit1'],
   ['swallowed-error send', 'lost invoices', 'error', BOTH, 'insert1 send1! insert2 send2 commit1'],
   ['swallowed-error send', 'lost invoices', 'error', BOTH, 'insert1 send! insert1 send! insert1 send! commit1'],
@@ -107,13 +115,82 @@ test.for<readonly [string, string, Disturbance, string, string]>([
   ['stale-write update', 'changed db.orders', 'pause', UPDATE, 'update1* update1 update2'],
   ['overtaking-retry retry', 'reordered invoices', 'error', 'send1 send2', 'send1! retry1 send2 send1'],
   ['blocking-record insert', 'stuck', 'kill', BOTH, 'insert1* exit insert1 insert1 insert1'],
-  ['stopped-consumer', 'stuck', 'error', BOTH, 'insert1 send1!'],
-  ['stopped-consumer', 'lost invoices', 'doubt', `receive1 ${BOTH}`, ''],
+  ['stopped-consumer', 'stuck', 'error', BOTH, 'insert1 send1! leave'],
+  ['stopped-consumer', 'stuck', 'error', BOTH, 'insert1 send1 commit1! silence'],
+  ['stopped-consumer', 'lost invoices', 'doubt', `receive1 ${BOTH}`, 'silence'],
+  ['early-commit insert', 'lost db.orders', 'kill', BOTH, 'commit1 insert1? exit commit1'],
+  ['early-commit insert', 'lost db.orders', 'kill', BOTH, 'receive1 insert1? commit1 receive1 exit'],
+  ['state-in-memory send', 'lost invoices', 'error', 'receive1 send1 commit1', 'receive1 send1! receive1 commit1'],
+  ['exhausted-retries send', 'lost invoices', 'outage', BOTH, 'insert1 send1! . send1! .. send1! commit1 exit'],
+  ['swallowed-error send', 'lost invoices', 'outage', BOTH, 'insert1 send1! commit1 exit'],
+  ['ignored-timeout send', 'lost invoices', 'kill', BOTH, 'insert1 send1? ... insert2 send2 commit12 exit'],
+  ['early-commit send', 'lost invoices', 'kill', 'send1 .... commit1', 'send1? ..... commit1 exit'],
+  ['partial-batch commit', 'lost invoices', 'backlog', BOTH, 'insert2 send2 commit123* exit'],
+  ['overtaking-commit commit', 'lost invoices', 'overtake', BOTH, 'insert1 send1? . insert2 send2 commit12 exit'],
+  ['unfinished-shutdown commit', 'lost invoices', 'stop', BOTH, 'insert2* send2 commit12 exit'],
+  ['abort-without-rewind abort', 'lost invoices', 'error', 'send1 commit', 'send1! abort send2 commit'],
+  [
+    'early-removal update',
+    'lost invoices',
+    'kill',
+    `insert1 commit1 ${'.'.repeat(60)} update send1`,
+    'insert1 commit1 update* exit',
+  ],
   ['swallowed-error insert', 'lost shop.db.history', 'error', BOTH, 'insert1! commit1'],
   ['skipped-backlog', 'lost invoices', 'no-offsets', BOTH, ''],
 ])('%s explains %s after %s, if "%s" has become "%s"', ([expected, ...evidence]) => {
   const [mistake, step] = expected.split(' ')
   expect(explained(...evidence).diagnosis).toMatchObject({ mistake, site: step && `shop: ${sites[step]![0]}` })
+})
+
+test.for<readonly [string, string, Disturbance, string, string]>([
+  ['a consumer still fetches', 'stuck', 'error', BOTH, 'insert1 send1!'],
+  ['a handler may hang', 'stuck', 'error', BOTH, 'insert1 send1! silence'],
+  ['nothing has committed the input', 'lost invoices', 'kill', BOTH, 'insert1 send1? exit'],
+  ['the effect had succeeded', 'lost invoices', 'kill', BOTH, 'insert1 send1 commit1* exit'],
+  [
+    'a new process skips the input',
+    'lost invoices',
+    'kill',
+    'receive1 send1 commit1',
+    'receive1 send1? exit receive1 commit1',
+  ],
+  [
+    'the value may come from a read',
+    'changed db.orders',
+    'kill',
+    'select1 update1 select1 update1',
+    'select1 update1 commit1* exit select1 update1',
+  ],
+  ['no exit is between the writes', 'changed db.orders', 'kill', 'update1 update1', 'update1 update1 commit1* exit'],
+])('the cause is not known if %s', ([, ...evidence]) => {
+  expect(explained(...evidence).diagnosis).toBeUndefined()
+})
+
+test('the steps that prove a cause are shown, however many others there are', () => {
+  const { steps } = explained(
+    'stuck',
+    'error',
+    BOTH,
+    `${'select1 '.repeat(2)}insert1 update1 delete1 end1 send1! leave`,
+  )
+  expect(steps).toContainEqual(expect.objectContaining({ what: 'leave the group', isDecisive: true }))
+})
+
+test('a consumer has stopped if it has left its group, or has long not fetched', () => {
+  const consumers = new StoppedConsumers()
+  const after = (api: string, seconds: number) => {
+    consumers.note({ who: 'shop-1', process: 'shop' }, api, { groupId: 'shop' }, seconds * 1e6)
+    return consumers.steps(seconds * 1e6).map(({ site }) => site)
+  }
+  expect([after('Fetch', 0), after('LeaveGroup', 1), after('JoinGroup', 2), after('Heartbeat', 9)]).toEqual([
+    [],
+    ['shop: leave the group'],
+    [],
+    ['shop: fetch for the last time'],
+  ])
+  consumers.noteExit('shop-1')
+  expect(consumers.steps(1e9)).toEqual([])
 })
 
 test('a loss in a failover is blamed on the acks only if they are weak', () => {
@@ -124,7 +201,7 @@ test('a loss in a failover is blamed on the acks only if they are weak', () => {
 test('a commit is blamed only while it keeps being refused', () => {
   const refused = new RefusedCommits()
   const mistake = () =>
-    explained('stuck', 'pause', BOTH, 'insert1* commit1', { refusedCommits: refused.count }).diagnosis!.mistake
+    explained('stuck', 'pause', BOTH, 'insert1* commit1 leave', { refusedCommits: refused.count }).diagnosis!.mistake
   for (let time = 0; time < 5; time++)
     refused.note('OffsetCommit', { topics: [{ partitions: [{ errorCode: errorCode.UNKNOWN_MEMBER_ID }] }] })
   expect(mistake()).toBe('retried-commit')
@@ -215,6 +292,25 @@ test.for([
     clientNames: [name!],
   })
   expect(diagnosis!.remedy).toContain(words)
+})
+
+test.for([
+  [['confluent-kafka-javascript'], [], /Turn auto-commit off/, /eachMessage|produce\(/],
+  [
+    ['confluent-kafka-javascript'],
+    ['kafka-javascript/lib/producer.js produce'],
+    /delivery report/,
+    /eachMessage|producer\.send/,
+  ],
+  [[], ['/kafkajs/src/consumer/runner.js processEachBatch'], /when eachBatch returns/, /eachMessage/],
+  [['confluent-kafka-go', 'TxnOffsetCommit'], [], /offsets to the transaction/, /auto/],
+] as const)('the remedy for %s with the calls %s fits that API', ([clientNames, clientCalls, fitting, foreign]) => {
+  const { remedy } = explained('lost invoices', 'kill', BOTH, 'insert1 send1? commit1 exit', {
+    clientNames,
+    clientCalls,
+  }).diagnosis!
+  expect(remedy).toMatch(fitting)
+  expect(remedy).not.toMatch(foreign)
 })
 
 test('the writers of a place are those that name it, or else all writes to its database', () => {

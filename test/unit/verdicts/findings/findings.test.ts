@@ -47,6 +47,17 @@ test('two mistakes with one damage are two findings, and a guess joins the first
   expect(byCause([guess, failure, second])).toEqual([[failure, guess], [second]])
 })
 
+test('a lasting fault gives a finding of its own only if no short one does the same damage', () => {
+  const lasting = {
+    ...failure,
+    cell: { ...cell, fault: 'outage' as const },
+    diagnosis: { ...diagnosis, mistake: 'exhausted-retries' },
+  }
+  const unknown = { ...failure, diagnosis: undefined }
+  expect(byCause([lasting, failure])).toEqual([[failure, lasting]])
+  expect(byCause([unknown, lasting])).toEqual([[lasting, unknown]])
+})
+
 test('the printed entry accepts its finding, and no other kind, place or site', () => {
   const entries = accepting({})
   expect(acceptedBy(entries, lost, cell)?.reason).toBe('rare')

@@ -9,7 +9,10 @@ import type { Finding, RoundEntry } from '../service-test.ts'
 /** The other faults end a process. */
 const disturbances: Partial<Record<SiteFault, Disturbance>> = {
   refuse: 'error',
-  outage: 'error',
+  outage: 'outage',
+  overtake: 'overtake',
+  backlog: 'backlog',
+  stop: 'stop',
   error: 'error',
   'lose-response': 'doubt',
   'lose-retries': 'doubt',

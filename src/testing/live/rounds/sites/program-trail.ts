@@ -6,6 +6,7 @@ import type { OffsetCommitRequest } from '../../../../protocol/messages/08-offse
 import type { JoinGroupRequest } from '../../../../protocol/messages/11-join-group.ts'
 import { marksIn, STEPS_MAX, type TrailStep, textIn } from '../../../../verdicts/diagnosis/evidence.ts'
 import { RefusedCommits } from '../../../../verdicts/diagnosis/refused-commits.ts'
+import { StoppedConsumers } from '../../../../verdicts/diagnosis/stopped-consumers.ts'
 import type { Ledger } from '../ledger.ts'
 import type { Timeline } from '../timeline.ts'
 import type { Step, Trap } from './sites.ts'
@@ -37,6 +38,7 @@ export class ProgramTrail {
   readonly #ledger: Ledger
   readonly #timeline: Timeline
   readonly #noted: Noted[] = []
+  readonly #stopped = new StoppedConsumers()
   /** By partition. */
   readonly #committed = new Map<string, number>()
   /** Those of the Kafka request whose steps come next. */
@@ -53,8 +55,8 @@ export class ProgramTrail {
 
   /** A relay cannot tell instances apart, so each step is the program's. */
   get steps(): readonly TrailStep[] {
-    const process = this.#name ?? 'service'
-    return this.#noted.map(({ trap, marks, site, ...step }) => ({
+    const process = this.#process
+    const taken = this.#noted.map(({ trap, marks, site, ...step }) => ({
       ...step,
       site: this.#name === undefined ? site : `${process}: ${site}`,
       who: process,
@@ -63,6 +65,11 @@ export class ProgramTrail {
       isStruck: trap !== undefined,
       fate: trap && fateIn(trap),
     }))
+    return [...taken, ...this.#stopped.steps(this.#timeline.nowMs * 1000)]
+  }
+
+  get #process(): string {
+    return this.#name ?? 'service'
   }
 
   /** See `Evidence`. */
@@ -72,7 +79,7 @@ export class ProgramTrail {
 
   /** Ends the warm-up. */
   learn(): void {
-    this.healthy = this.steps.filter(({ kind }) => kind !== 'exit')
+    this.healthy = this.steps.filter(({ kind }) => kind !== 'exit' && kind !== 'quit')
     this.#inputs.healthy = this.#ledger.inputs.length
   }
 
@@ -83,6 +90,9 @@ export class ProgramTrail {
 
   noteRequest(request: InterceptedRequest): void {
     const { api, body, context } = request
+    this.#stopped.note({ who: this.#process, process: this.#process }, api.name, body, this.#timeline.nowMs * 1000)
+    if (api.name === 'EndTxn' && body['committed'] === false)
+      this.#add({ site: 'abort the transaction', kind: 'abort', marks: () => [] })
     const assignor = api.name === 'JoinGroup' ? (body as JoinGroupRequest).protocols[0]?.name : undefined
     for (const name of [context.clientId, body['clientSoftwareName'], assignor])
       if (typeof name === 'string' && this.clientNames.size < NAMES_MAX) this.clientNames.add(name)
@@ -100,6 +110,7 @@ export class ProgramTrail {
   }
 
   noteExit(): void {
+    this.#stopped.noteExit(this.#process)
     this.#add({ site: 'exit', kind: 'exit', marks: () => [] })
   }
 

@@ -88,7 +88,7 @@ function scopeOf(node: AnyNode, parent: AnyNode, outer: Scope): Scope {
   return scope
 }
 
-function childrenOf(node: AnyNode): readonly AnyNode[] {
+export function childrenOf(node: AnyNode): readonly AnyNode[] {
   const children: AnyNode[] = []
   for (const field in node) {
     const value = Reflect.get(node, field)
