@@ -108,7 +108,7 @@ test.for<[string, string, number, RegExp]>([
 })
 
 test.for<[string, number, RegExp]>([
-  ['plain', 0, /shop: send to orders.*billing: send to invoices.*PASSED 2 of 2/s],
+  ['plain', 0, /shop: send to orders.*billing: send to invoices.*PASSED 6 of 6/s],
   ['worker', 10, /FAILED +hold-output .* billing: send to invoices.*LOST records in invoices/s],
 ])('a saga whose second service has the trait "%s" exits with %i', async ([trait, code, said]) => {
   const own = await freePort()
@@ -117,7 +117,10 @@ test.for<[string, number, RegExp]>([
     shop: { command: [...shop, 'api'], env: { DB: '{db}', PORT: own }, dependency: { db: url }, request },
     billing: { command: service(trait) },
   }
-  writeFileSync(path('saga.yaml'), JSON.stringify({ output: ['orders', 'invoices'], only: 'hold-output', services }))
+  writeFileSync(
+    path('saga.yaml'),
+    JSON.stringify({ output: ['orders', 'invoices'], only: 'hold-output', outage: '2s', services }),
+  )
   await expectRun(['--services', 'saga.yaml', '--complete'], code, said)
 })
 

@@ -32,7 +32,7 @@ test.for<[string, string, number, RegExp]>([
   const init = () => run('init', root, '--out', file, '--sample', join(root, 'export.json'))
   expect((await init()).stdout).toContain(`chaos --services ${file} --strict`)
   expect((await init()).stderr).toContain('exists already')
-  const ended = await run('chaos', '--services', file, '--settle', '1s', '--only', 'hold-output')
+  const ended = await run('chaos', '--services', file, '--settle', '1s', '--outage', '1s', '--only', 'hold-output')
   expect(ended.stdout + ended.stderr).toMatch(said)
   expect(ended.stdout).toContain('billing-worker')
   expect(ended.code).toBe(code)

@@ -82,7 +82,9 @@ describe.skipIf(python === undefined)('samsa chaos (needs SAMSA_PYTHON)', () => 
     const options = words.slice(words.indexOf('samsa') + 1, -3)
     const command = ['--', python!, fromHere(`../../${words.at(-1)}`)]
     expect(await run(...options, ...command)).toMatchObject({ code: 10, stdout: expect.stringContaining('LOST') })
-    expect(await run(...options, '--only', 'hold-output', ...command, '--flush')).toMatchObject(passed)
+    expect(await run(...options, '--outage', '1s', '--only', 'hold-output', ...command, '--flush')).toMatchObject(
+      passed,
+    )
   })
 
   test.for([

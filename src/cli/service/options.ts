@@ -49,6 +49,8 @@ export interface ServiceOptions extends FindingOptions {
   readonly mayExit?: boolean
   readonly settle: number
   readonly patience: number
+  readonly outage: number
+  readonly backlog: number
   readonly port?: number
   readonly shard?: Shard
 }
@@ -59,6 +61,7 @@ const NEED_SERVICE = ['only', 'accepted', 'time']
 /** The options of the simulator that also describe the test of a service. */
 const OF_BOTH_TESTS = ['complete', 'strict', ...NEED_SERVICE]
 const SHARED = ['json', 'junit', 'report', 'shard', 'verbose', ...OF_BOTH_TESTS]
+const BACKLOG_MAX = 10_000
 export const TIME_DEFAULT_MS = 120_000
 export const EXAMPLE = 'samsa chaos --input orders --output invoices -- python3 billing.py'
 
@@ -117,6 +120,13 @@ export function addServiceOptions(chaos: Command): Command {
     .option('--port <port>', 'a port of the brokers, for a service with a fixed address', integerIn(1, 65_535))
     .addOption(timed('--settle <seconds>', 'how long an effect may trail its commit', '5s'))
     .addOption(timed('--patience <seconds>', 'how long to wait for a start or a commit', '90s'))
+    .addOption(timed('--outage <seconds>', 'how long an outage or a hang lasts, unless the service moves on', '40s'))
+    .option(
+      '--backlog <records>',
+      'how many records wait for a restarted service; fewer if it is slow, and 0 leaves that round out',
+      integerIn(0, BACKLOG_MAX),
+      600,
+    )
     .option('--services <file>', 'a YAML file with these options and several commands, instead of one after --')
 }
 

@@ -31,6 +31,8 @@ const OF_ONE_VALUE = [
   'time',
   'settle',
   'patience',
+  'outage',
+  'backlog',
 ]
 const FORM = 'it needs services, each with a command, as in: services: { billing: { command: [python3, billing.py] } }'
 

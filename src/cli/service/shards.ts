@@ -50,6 +50,8 @@ export function shardOf(test: ServiceTest, shard: Shard, result: ServiceResult):
     '--ignore': test.ignore,
     '--expect': test.expect,
     '--may-exit': test.mayExit,
+    '--outage': test.outageMs,
+    '--backlog': test.backlogRecords,
     '--only': test.only,
     '--accepted': test.accepted?.map(({ reason: _, ...entry }) => entry),
   }

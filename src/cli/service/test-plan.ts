@@ -95,6 +95,8 @@ export async function serviceTestOf(given: GivenTest): Promise<ServiceTest> {
     timeMs: options.time ?? (isComplete || shard !== undefined ? Infinity : TIME_DEFAULT_MS),
     settleMs: options.settle,
     patienceMs: options.patience,
+    outageMs: options.outage,
+    backlogRecords: options.backlog,
     hasRegistry: (options.registry ?? options.schema ?? options.keySchema) !== undefined,
     only,
     shard,

@@ -5,17 +5,17 @@ import type { SiteFault } from './site-table.ts'
 const atEffects = ['hold-and-kill', 'refuse', 'kill-before', 'kill-after', 'lose-response'] as const
 
 const faultsByKind = {
-  send: [...atEffects, 'outage', 'outlast-session', 'reorder'],
+  send: [...atEffects, 'outage', 'outlast-session', 'reorder', 'stop', 'hang', 'overtake'],
   /** Of offsets, or of a Kafka transaction. */
-  commit: [...atEffects, 'outlast-session', 'reorder'],
+  commit: [...atEffects, 'outlast-session', 'reorder', 'stop'],
   /** Any request to a database or another dependency that is not known to be a read. */
-  write: [...atEffects, 'lose-retries', 'slow-commit', 'outlast-session', 'race'],
+  write: [...atEffects, 'lose-retries', 'slow-commit', 'outlast-session', 'race', 'outage', 'stop', 'hang', 'overtake'],
   /** A kill or a pause around a read equals one around the write that follows. */
-  read: ['refuse'],
+  read: ['refuse', 'outage', 'hang'],
   /** The service's own response to a request. */
-  response: ['kill-before', 'kill-after', 'lose-response', 'outlast-session'],
+  response: ['kill-before', 'kill-after', 'lose-response', 'outlast-session', 'stop'],
   /** A topic that samsa feeds. */
-  input: ['twice', 'undecodable', 'no-offsets'],
+  input: ['twice', 'undecodable', 'no-offsets', 'backlog'],
   /** A table that samsa feeds. */
   rows: ['slow-commit'],
   /** All requests of one of Kafka's APIs. */

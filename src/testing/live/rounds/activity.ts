@@ -1,6 +1,7 @@
 /** What the processes of one program do, as their requests and their output show. It writes their part of the timeline. */
 
 import type { InterceptedRequest } from '../../../broker/handlers/interceptor.ts'
+import { partitionName } from '../../../client/topic-partition.ts'
 import {
   finishesRecords,
   isFetch,
@@ -17,7 +18,7 @@ import { getOrInsert } from '../../../world/maps.ts'
 import type { ProcessEvent } from '../processes/instance.ts'
 import type { MemberFields } from '../processes/traffic.ts'
 import { Complaints } from './complaints.ts'
-import type { Ledger } from './ledger.ts'
+import type { Input, Ledger } from './ledger.ts'
 import { Refusals } from './refusals.ts'
 import type { Timeline } from './timeline.ts'
 
@@ -85,6 +86,8 @@ export class Activity {
   readonly #connections = new WeakMap<object, { readonly life: Life; lateFetches: number }>()
   readonly #topics = { Metadata: new Set<string>(), Fetch: new Set<string>(), Produce: new Set<string>() }
   #lastCommit = ''
+  /** The offsets of that commit, by partition. */
+  #lastOffsets = new Map<string, number>()
 
   /** `name` is what the timeline calls its processes, and `inputs` are the topics that samsa feeds. */
   constructor(name: string, inputs: readonly string[], ledger: Ledger, timeline: Timeline) {
@@ -110,6 +113,10 @@ export class Activity {
       return new Set(fed.length > 0 ? fed : fetched).size > 1
     })
   }
+
+  /** Whether the offsets that a process has sent last are past this input. They need not be committed yet. */
+  readonly isInLastCommit = ({ topic, place }: Input): boolean =>
+    place !== undefined && (this.#lastOffsets.get(`${topic}-${place.partition}`) ?? 0) > place.offset
 
   topicsOf(api: 'Fetch' | 'Produce'): readonly string[] {
     return [...this.#topics[api]]
@@ -231,10 +238,10 @@ export class Activity {
 
   #noteCommit(actor: string, request: InterceptedRequest): void {
     const offsets = (request.body as OffsetCommitRequest).topics.flatMap(({ partitions }) => partitions)
-    const text = request
-      .partitions()
-      .map(({ topic, partition }, at) => `${offsets[at]?.committedOffset} of ${topic}-${partition}`)
-      .join(', ')
+    this.#lastOffsets = new Map(
+      request.partitions().map((partition, at) => [partitionName(partition), Number(offsets[at]?.committedOffset)]),
+    )
+    const text = [...this.#lastOffsets].map(([partition, offset]) => `${offset} of ${partition}`).join(', ')
     this.isRepeatedCommit = text === '' || text === this.#lastCommit
     if (this.isRepeatedCommit) return
     this.#lastCommit = text

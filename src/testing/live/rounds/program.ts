@@ -47,6 +47,12 @@ export class Program {
   canShareWork = false
   /** It is not ready before it fetches one of these. Most clients would miss what is written before their first fetch. */
   awaitedTopics: readonly string[]
+  /** The sites of the warm-up to which later inputs have not brought it. A new process may come there. */
+  readonly lazySites = new Set<string>()
+  /** Those to which a new process has not come either. */
+  readonly goneSites = new Set<string>()
+  /** The topics to which its client has retried one send through a whole outage, while its own code got no result. */
+  readonly outwaitedTopics = new Set<string>()
   readonly #relays: Relay[]
   readonly #kafka = new KafkaSteps(this.steps)
 

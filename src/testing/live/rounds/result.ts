@@ -4,6 +4,7 @@ import { abridged, counted, duration } from '../../../render/figures.ts'
 import { acceptedResults } from '../../../verdicts/findings/accepted.ts'
 import { goneClause, leadsToId, namesCell } from '../../../verdicts/findings/finding-id.ts'
 import { nounOf } from '../../../verdicts/outcome/outcome.ts'
+import type { Bounds } from '../../../verdicts/report/bounds.ts'
 import { INCOMPLETE, shortfallOf } from '../../../verdicts/report/completeness.ts'
 import { applicable, inState } from '../../../verdicts/report/table-report.ts'
 import type { CellResult } from '../../../verdicts/sites/site-table.ts'
@@ -84,10 +85,11 @@ export function resultOf(
   const warnings = { ...ofRounds, sentences }
   return {
     verdict: finding?.verdict ?? (test.isStrict && shortfall !== undefined ? 'not-tested' : 'passed'),
-    headline: finding?.message ?? headlineOf(service, sites, shortfall),
+    headline: finding === undefined ? headlineOf(service, sites, shortfall) : finding.message + soFar(finding, sites),
     details: finding?.details ?? [...timingSentences(rounds), ...scopeSentences([scopeOf(service)])],
     keys: finding?.keys ?? [],
     isComplete: finding === undefined && shortfall === undefined,
+    bounds: boundsOf(service, played),
     unjudged,
     warnings: warningSentences([warnings]),
     expect: test.expect,
@@ -114,6 +116,24 @@ export function resultOf(
     }),
     tookMs: Math.round(timeline.nowMs),
   }
+}
+
+function soFar({ verdict }: Finding, sites: readonly CellResult[]): string {
+  if (verdict !== 'interrupted') return ''
+  return sites.length === 0 ? ' No round had begun.' : ` ${roundCount(sites)} had passed.`
+}
+
+function roundCount(sites: readonly CellResult[]): string {
+  return `${inState(sites, 'passed').length} of ${counted(applicable(sites).length, 'round')}`
+}
+
+function boundsOf({ test }: Service, played: readonly PlayedRound[]): Bounds {
+  const passed = played.filter(({ result }) => result.outcome === 'passed')
+  const hasOutage = passed.some(({ planned }) => planned?.cell.fault === 'outage' || planned?.cell.fault === 'hang')
+  const backlogs = passed
+    .flatMap(({ result }) => result.faults)
+    .map((fault) => (fault.kind === 'backlog' ? fault.records : 0))
+  return { outageMs: hasOutage ? test.outageMs : 0, backlogRecords: Math.max(0, ...backlogs), watchedMs: test.settleMs }
 }
 
 /** Any round that is untried or has failed might have led to another site. */
@@ -214,7 +234,7 @@ function headlineOf(service: Service, sites: readonly CellResult[], shortfall: s
 
 /** The start of that headline. */
 export function passedRounds(sites: readonly CellResult[], shortfall: string | undefined): string {
-  const rounds = `${inState(sites, 'passed').length} of ${counted(applicable(sites).length, 'round')}`
+  const rounds = roundCount(sites)
   return shortfall === undefined ? `PASSED ${rounds}` : `${INCOMPLETE}: ${shortfall}. ${rounds} passed`
 }
 

@@ -16,6 +16,9 @@ export const roundSummaries = {
   'lost-response': "the service's response is lost, so the request is repeated",
   'kill-before-commit': 'the process is killed before a commit is executed',
   'kill-after-commit': 'the process is killed between a commit and its response',
+  'overtake-output': 'one write is held while later ones pass, and the process is killed when it commits',
+  'overtake-dependency':
+    'one write to a dependency is held while later ones pass, and the process is killed when it commits',
   'clean-restart': 'the process gets SIGTERM in the middle of its work',
   'second-instance': 'a second process joins the group, and leaves again',
   race: 'a write waits until that of another process or request has passed',
@@ -25,9 +28,12 @@ export const roundSummaries = {
   'refuse-commit': 'a commit is refused, because its session or transaction has expired',
   'lost-commit': 'the response to a commit is lost',
   'hold-commit': 'commits are held, and the process is killed',
-  'output-down': 'the output has too few replicas, for longer than quick retries last',
-  'dependency-down': 'a dependency is down for longer than a pool waits',
+  'kill-in-backlog': 'the process starts with a backlog, and is killed after its first commit',
+  'output-down': 'the output has too few replicas, until the service moves on',
+  'dependency-down': 'a dependency is down, until the service moves on',
   'kafka-error': 'a request gets an error',
+  'hang-output': 'writes get no response, until the service moves on',
+  'hang-dependency': 'requests to a dependency get no response, until the service moves on',
   'repeated-input': 'an input is written twice',
   'first-deployment': 'inputs are there before a group without offsets joins',
   'undecodable-input': 'an input follows a record that cannot be decoded',
@@ -41,12 +47,31 @@ export function isRoundName(text: string): text is RoundName {
   return Object.hasOwn(roundSummaries, text)
 }
 
+/** Each of these is a harder form of another round, whose name chooses it too. */
+const basicForms: Partial<Record<RoundName, RoundName>> = {
+  'overtake-output': 'hold-output',
+  'hang-output': 'hold-output',
+  'overtake-dependency': 'hold-dependency',
+  'hang-dependency': 'hold-dependency',
+  'kill-in-backlog': 'kill-after-commit',
+}
+
+export function isChosenBy(only: readonly string[], name: RoundName): boolean {
+  return only.some((each) => each === name || each === basicForms[name])
+}
+
 /** These need an output topic. */
-export const outputRounds: readonly string[] = ['hold-output', 'kill-after-produce', 'lost-answer']
+export const outputRounds: readonly string[] = [
+  'hold-output',
+  'overtake-output',
+  'hang-output',
+  'kill-after-produce',
+  'lost-answer',
+]
 
 /** In these an error reaches the service's own code, and an exit is a fair reaction. */
 export function allowsExit(name: RoundName): boolean {
-  return /^refuse-|dependency|^(lost-commit|hold-commit|output-down|kafka-error|race|\w+-input)$/.test(name)
+  return /^refuse-|dependency|^(lost-commit|hold-commit|output-down|hang-output|kafka-error|race|\w+-input)$/.test(name)
 }
 
 /** The options that play a round again, after those that lead to its site. */

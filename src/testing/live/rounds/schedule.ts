@@ -5,6 +5,7 @@ import type { SiteFault } from '../../../verdicts/sites/site-table.ts'
 import type { Service } from './service.ts'
 import {
   cellIn,
+  exclusionOf,
   inPlayingOrder,
   isRound,
   lateCells,
@@ -49,7 +50,7 @@ export class Schedule {
 
   /** The remaining rounds that can be played. */
   get open(): readonly PlannedRound[] {
-    return this.#queue.filter(({ obstacle, late }) => (obstacle ?? late?.obstacle) === undefined)
+    return this.#queue.filter((round) => (exclusionOf(round) ?? round.late?.obstacle) === undefined)
   }
 
   get warnings(): readonly string[] {

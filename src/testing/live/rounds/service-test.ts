@@ -9,6 +9,7 @@ import type { AcceptedEntry, AcceptedResult } from '../../../verdicts/findings/a
 import type { Explanation, Failure } from '../../../verdicts/findings/failure.ts'
 import type { Difference } from '../../../verdicts/judge/difference.ts'
 import type { Unjudged } from '../../../verdicts/judge/unjudged.ts'
+import type { Bounds } from '../../../verdicts/report/bounds.ts'
 import { findings } from '../../../verdicts/report/verdict-words.ts'
 import type { Cell, SiteTable } from '../../../verdicts/sites/site-table.ts'
 import type { Address } from '../../../world/network.ts'
@@ -111,6 +112,10 @@ export interface ServiceTest {
   readonly settleMs: number
   /** How long the service may make no progress. */
   readonly patienceMs: number
+  /** How long an outage or a hang lasts at most. */
+  readonly outageMs: number
+  /** The largest backlog; 0 excludes its round. */
+  readonly backlogRecords: number
   /** The folder of the check. */
   readonly cwd: string
   /** Whether the test goes on after a failure, and passes only if every round has taken effect. */
@@ -135,6 +140,7 @@ export interface RoundEntry extends TimelineEntry {
 export type RoundFault =
   | LiveFault
   | { readonly kind: 'odd-input'; readonly topic: string }
+  | { readonly kind: 'backlog'; readonly records: number }
   | {
       readonly kind: 'held-call' | 'refused-call' | 'lost-call' | 'database-restart'
       readonly forMs?: number
@@ -158,13 +164,13 @@ export interface RoundResult {
   readonly variant?: 'executed' | 'with its retries'
   /** The rounds without which the test would not have seen its site. */
   readonly after?: readonly RoundName[]
-  /** A round has passed only if its fault took effect. */
+  /** A round has passed only if its fault took effect. One that was interrupted is skipped. */
   readonly outcome: 'passed' | 'failed' | 'skipped'
   /** Why it was skipped, or what it lacked. */
   readonly note?: string
   /** What ended the test before this round. */
   readonly cutOffBy?: keyof typeof cutOffNotes | undefined
-  /** The finding of a failed round. */
+  /** The finding of a failed round, or `interrupted`. */
   readonly verdict?: Finding['verdict']
   readonly headline?: string
   /** The entries of `--accepted` without which it would have failed. */
@@ -231,6 +237,8 @@ export interface ServiceResult {
   readonly keys: readonly string[]
   /** Whether every round that applies has passed, and nothing is unjudged. */
   readonly isComplete: boolean
+  /** How far the rounds that passed have gone. */
+  readonly bounds: Bounds
   readonly unjudged: readonly Unjudged[]
   readonly warnings: readonly string[]
   readonly expect: ServiceTest['expect']

@@ -6,6 +6,7 @@
  */
 
 import { endsWithin } from '../../../cluster/polling.ts'
+import { duration } from '../../../render/figures.ts'
 import type { Audience } from './playing/audience.ts'
 import { Forecast } from './playing/forecast.ts'
 import { RoundLog } from './playing/round-log.ts'
@@ -15,6 +16,7 @@ import { needsCommits } from './round-end.ts'
 import { Schedule } from './schedule.ts'
 import { openService, type Service } from './service.ts'
 import { cutOffNotes, Finding, type RoundResult, type ServiceResult, type ServiceTest } from './service-test.ts'
+import { exclusionOf } from './sites/cells.ts'
 import { isNamed } from './sites/chosen-cells.ts'
 import { nextStepOf, withNextStep } from './warm-up/next-step.ts'
 import { awaitedOf, type Pace, startAdvice, warmUp } from './warm-up/warm-up.ts'
@@ -114,17 +116,18 @@ class Rounds {
   async #playAll(schedule: Schedule, pace: Pace): Promise<void> {
     const { test, clock } = this.#service
     const { open } = schedule
-    const forecast =
-      test.isComplete && open.length > 0 ? new Forecast(open, pace, needsCommits(this.#service, pace)) : undefined
-    if (forecast !== undefined) this.#audience.onNotice(forecast.opening)
+    const forecast = new Forecast(open, pace, needsCommits(this.#service, pace), test.outageMs)
+    const limit = test.timeMs === Infinity ? '' : ` None starts after ${duration(test.timeMs)} (--time).`
+    if (open.length > 0 && (test.isComplete || test.only === undefined))
+      this.#audience.onNotice(forecast.opening + limit)
     let ending: RoundResult['cutOffBy']
     let count = 0
     const isTimeOver = () => count >= ROUNDS_MIN && clock.nowMs() > test.timeMs
     for (let planned = schedule.take(); planned !== undefined; planned = schedule.take()) {
-      const obstacle = planned.obstacle ?? planned.late?.obstacle
+      const exclusion = exclusionOf(planned)
+      const obstacle = exclusion ?? planned.late?.obstacle
       const cutOffBy = ending === 'time' && isNamed(test, planned.cell) ? undefined : ending
-      if (obstacle !== undefined)
-        this.#log.add(planned, { note: obstacle, exclusion: planned.obstacle }, ending === undefined)
+      if (obstacle !== undefined) this.#log.add(planned, { note: obstacle, exclusion }, ending === undefined)
       else if (cutOffBy !== undefined) this.#log.add(planned, { note: cutOffNotes[cutOffBy], cutOffBy }, false)
       else {
         count++
@@ -136,8 +139,8 @@ class Rounds {
         if (isBlocked || (finding !== undefined && !(await this.#player.canGoOnAfter(finding, planned, schedule))))
           ending = 'failure'
         else if ((isEndJudged || finding !== undefined) && isTimeOver()) ending = 'time'
-        const correction = forecast?.after(planned, this.#log.played.at(-1)!.result, schedule.open)
-        if (correction !== undefined && ending === undefined) this.#audience.onNotice(correction)
+        const correction = forecast.after(planned, this.#log.played.at(-1)!.result, schedule.open)
+        if (correction !== undefined && test.isComplete && ending === undefined) this.#audience.onNotice(correction)
       }
     }
   }

@@ -4,6 +4,7 @@ import { secrets } from '../../../../real/secrets/secrets.ts'
 import { type AcceptedEntry, acceptedBy } from '../../../../verdicts/findings/accepted.ts'
 import type { Damage } from '../../../../verdicts/findings/failure.ts'
 import type { Cell } from '../../../../verdicts/sites/site-table.ts'
+import type { PlannedRound } from '../sites/cells.ts'
 
 export class AcceptedDamage {
   /** The entries that this round has needed. */
@@ -12,14 +13,15 @@ export class AcceptedDamage {
   readonly pending = new Set<Damage['kind']>()
   readonly #entries: readonly AcceptedEntry[]
   /** Undefined in the warm-up, which is the reference and must have no damage. */
-  #cell: Cell | undefined
+  #sites: readonly string[] | undefined
 
   constructor(entries: readonly AcceptedEntry[] = []) {
     this.#entries = entries
   }
 
-  beginRound(cell: Cell): void {
-    this.#cell = cell
+  /** A kill in a backlog is also one at its commit, so an entry may name either site. */
+  beginRound({ cell, program, at }: PlannedRound): void {
+    this.#sites = [cell.site, ...(cell.fault === 'backlog' ? [program.siteName(at!.site)] : [])]
     this.ids.clear()
     this.pending.clear()
   }
@@ -30,11 +32,14 @@ export class AcceptedDamage {
 
   /** Notes the damage and returns true if an entry covers it. */
   readonly take = (damage: Damage): boolean => {
-    if (this.#cell === undefined || this.#entries.length === 0) return false
+    if (this.#sites === undefined || this.#entries.length === 0) return false
     // An entry is copied from the output, where a secret in a name is hidden.
-    const entry =
-      acceptedBy(this.#entries, damage, this.#cell) ??
-      acceptedBy(this.#entries, secrets.hideInData(damage), secrets.hideInData(this.#cell))
+    const [entry] = this.#sites.flatMap(
+      (site) =>
+        acceptedBy(this.#entries, damage, { site }) ??
+        acceptedBy(this.#entries, secrets.hideInData(damage), secrets.hideInData({ site })) ??
+        [],
+    )
     if (entry === undefined) return false
     this.ids.add(entry.id)
     this.pending.add(damage.kind)

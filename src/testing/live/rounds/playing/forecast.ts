@@ -5,13 +5,15 @@ import { holdMsFor } from '../../processes/output-hold.ts'
 import type { RoundResult } from '../service-test.ts'
 import type { PlannedRound } from '../sites/cells.ts'
 import { STARTING_APIS } from '../sites/kafka-steps.ts'
-import { NO_REPLICAS_MS, OUTAGE_MS } from '../strikes/failures.ts'
 import type { Pace } from '../warm-up/warm-up.ts'
 
 /** What a round takes on average besides starts, commits and the length of its fault, in ms. */
 const ROUND_MS = 400
 /** The usual time of an election or a rebalance, in ms. */
 const TAKEOVER_MS = 4000
+/** The usual times of a wait for later requests, and of a backlog, in ms. */
+const OVERTAKING_MS = 1500
+const BACKLOG_MS = 8000
 /** A correction needs this many rounds since the last forecast, which must be off by this factor and by this many ms. */
 const CORRECTION = { roundsMin: 5, factorMin: 1.5, msMin: 60_000, countMax: 2 } as const
 
@@ -25,9 +27,9 @@ export class Forecast {
   #roundsSince = 0
   #corrections = 0
 
-  constructor(open: readonly PlannedRound[], pace: Pace, needsCommits: boolean) {
+  constructor(open: readonly PlannedRound[], pace: Pace, needsCommits: boolean, outageMs: number) {
     const sites = counted(new Set(open.map(({ cell }) => cell.site)).size, 'site')
-    this.#estimateMs = (rounds) => estimateMs(rounds, pace, needsCommits)
+    this.#estimateMs = (rounds) => estimateMs(rounds, pace, needsCommits, outageMs)
     this.#announcedMs = this.#estimateMs(open)
     this.opening = `${counted(open.length, 'round')} at ${sites} will take ${about(this.#announcedMs)}.`
   }
@@ -59,12 +61,23 @@ function about(ms: number): string {
 }
 
 /** Unless `needsCommits`, only the rounds that strike a commit or an input wait for one. */
-function estimateMs(rounds: readonly PlannedRound[], { startMs, commitMs }: Pace, needsCommits: boolean): number {
+function estimateMs(
+  rounds: readonly PlannedRound[],
+  { startMs, commitMs }: Pace,
+  needsCommits: boolean,
+  outageMs: number,
+): number {
   const waitsMs: Partial<Record<PlannedRound['name'], number>> = {
     'hold-output': holdMsFor(commitMs),
     'hold-dependency': holdMsFor(commitMs),
-    'output-down': NO_REPLICAS_MS,
-    'dependency-down': OUTAGE_MS,
+    'output-down': outageMs,
+    'dependency-down': outageMs,
+    // Usually the client either gives up early in output-down, or makes this round needless.
+    'hang-output': rounds.some(({ name }) => name === 'output-down') ? outageMs / 4 : outageMs,
+    'hang-dependency': outageMs,
+    'overtake-output': OVERTAKING_MS,
+    'overtake-dependency': OVERTAKING_MS,
+    'kill-in-backlog': startMs + BACKLOG_MS,
     'second-instance': 2 * TAKEOVER_MS,
     race: 2 * TAKEOVER_MS,
     failover: TAKEOVER_MS,

@@ -50,6 +50,8 @@ export class RoundLog {
   ): void {
     const { timeline, clock, ledger } = this.#service
     const hasTakenEffect = planned === undefined || faults.length > 0
+    const isInterrupted = finding?.verdict === 'interrupted'
+    const outcome = finding !== undefined ? 'failed' : hasTakenEffect ? 'passed' : 'skipped'
     const result: RoundResult = {
       name: planned?.name ?? 'warm-up',
       summary: planned === undefined ? 'the service works without faults' : roundSummaries[planned.name],
@@ -57,8 +59,8 @@ export class RoundLog {
       ...(planned?.cell.error !== undefined && { error: planned.cell.error, api: planned.subject }),
       ...(planned?.cell.isExecuted && { variant: 'executed' }),
       ...(planned?.cell.fault === 'lose-retries' && { variant: 'with its retries' }),
-      outcome: finding !== undefined ? 'failed' : hasTakenEffect ? 'passed' : 'skipped',
       ...(note !== undefined && { note }),
+      ...(isInterrupted ? { outcome: 'skipped', note: 'the test was interrupted' } : { outcome }),
       cutOffBy,
       tries,
       ...(planned?.late && { after: planned.late.after }),

@@ -74,7 +74,7 @@ export class RoundPlayer {
   async #playOnce(round: Round, schedule: Schedule, isTimeOver: () => boolean) {
     const { service, pace, planned } = round
     let isAtEnd = false
-    service.accepted.beginRound(planned.cell)
+    service.accepted.beginRound(planned)
     for (const { trail } of service.programs) trail.beginRound()
     const playAndJudge = async (): Promise<boolean> => {
       await round.play()

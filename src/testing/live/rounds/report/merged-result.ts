@@ -3,6 +3,7 @@
 import { counted } from '../../../../render/figures.ts'
 import { acceptedResults } from '../../../../verdicts/findings/accepted.ts'
 import { stillUnjudged } from '../../../../verdicts/judge/unjudged.ts'
+import type { Bounds } from '../../../../verdicts/report/bounds.ts'
 import { shortfallOf } from '../../../../verdicts/report/completeness.ts'
 import type { CellResult, SiteTable } from '../../../../verdicts/sites/site-table.ts'
 import { groupBy } from '../../../../world/maps.ts'
@@ -35,6 +36,7 @@ export function mergedResult(shards: readonly ServiceResult[], isStrict: boolean
     details: worst?.details ?? scopeSentences(shards.map(({ part }) => part!.scope)),
     keys: worst?.keys ?? [],
     isComplete: (worst ?? gap ?? shortfall) === undefined,
+    bounds: mergedBounds(shards),
     unjudged,
     warnings: warningSentences(shards.map(({ part }) => part!.warnings)),
     expect: first.expect,
@@ -45,6 +47,16 @@ export function mergedResult(shards: readonly ServiceResult[], isStrict: boolean
     failures: shards.flatMap(({ failures }) => failures),
     accepted: acceptedResults(first.accepted, sites, () => first.part!.isOfWhole && showsAllSites(sites)),
     tookMs: sum('tookMs'),
+  }
+}
+
+/** A shard of an earlier version has none. */
+function mergedBounds(shards: readonly Partial<ServiceResult>[]): Bounds {
+  const all = (field: keyof Bounds) => shards.map(({ bounds }) => bounds?.[field] ?? 0)
+  return {
+    outageMs: Math.max(...all('outageMs')),
+    backlogRecords: Math.max(...all('backlogRecords')),
+    watchedMs: Math.min(...all('watchedMs')),
   }
 }
 

@@ -4,6 +4,7 @@ import { asTyped } from '../../../../real/shell.ts'
 import { abridged, duration } from '../../../../render/figures.ts'
 import { printable } from '../../../../render/printable.ts'
 import { timelineLines } from '../../../../render/timeline.ts'
+import { boundsLine } from '../../../../verdicts/report/bounds.ts'
 import { type Spelling, unjudgedLines } from '../../../../verdicts/report/completeness.ts'
 import { acceptedLines } from '../../../../verdicts/report/finding-report.ts'
 import { applicable, tableLines } from '../../../../verdicts/report/table-report.ts'
@@ -16,7 +17,7 @@ export const asFlag: Spelling = (option, ...names) =>
 
 export function roundLine(round: RoundResult): string {
   const { name, outcome, tookMs, verdict } = round
-  const word = outcome !== 'failed' ? outcome : verdict === 'interrupted' ? 'stopped' : 'FAILED'
+  const word = verdict === 'interrupted' ? 'stopped' : outcome === 'failed' ? 'FAILED' : outcome
   return `  ${word.padEnd(7)}  ${name.padEnd(22)}  ${(outcome === 'skipped' ? '' : duration(tookMs)).padStart(8)}  ${roundText(round)}`
 }
 
@@ -40,13 +41,14 @@ export function remarksOf(result: ServiceResult): readonly string[] {
 }
 
 /** What a test without a failed round has covered, besides its details. */
-export function scopeLines({ rounds, outputsPerLine }: ServiceResult): readonly string[] {
+export function scopeLines({ verdict, bounds, rounds, outputsPerLine }: ServiceResult): readonly string[] {
   const late = new Set(rounds.filter(({ cutOffBy }) => cutOffBy === 'time').map(({ name }) => name))
   const ofTime = `The time did not suffice for ${abridged([...late], 10)}. To try everything, use --strict without --time.`
   return [
     ...(outputsPerLine.every((count) => count === 0)
       ? []
       : [`Outputs for each record of the sample: ${abridged(outputsPerLine, 20)}.`]),
+    ...(verdict === 'passed' ? [boundsLine(bounds)] : []),
     ...(late.size === 0 ? [] : [ofTime]),
   ]
 }
@@ -78,5 +80,5 @@ function siteLines(result: ServiceResult): readonly string[] {
 
 /** The round of the verdict. */
 export function failedRound({ rounds, verdict }: ServiceResult): RoundResult | undefined {
-  return rounds.find((round) => round.outcome === 'failed' && round.verdict === verdict)
+  return rounds.find((round) => round.verdict === verdict)
 }

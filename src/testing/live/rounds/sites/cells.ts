@@ -7,7 +7,7 @@ import { faultsAt, onlyIn } from '../../../../verdicts/sites/site-cells.ts'
 import type { Cell, CellResult, SiteFault } from '../../../../verdicts/sites/site-table.ts'
 import { groupBy } from '../../../../world/maps.ts'
 import type { Program } from '../program.ts'
-import { type RoundName, roundNames } from '../round-names.ts'
+import { isChosenBy, type RoundName, roundNames } from '../round-names.ts'
 import type { ServiceTest } from '../service-test.ts'
 import { isNamed } from './chosen-cells.ts'
 import { requestsSite, STARTING_APIS } from './kafka-steps.ts'
@@ -19,7 +19,7 @@ export interface PlannedRound {
   readonly program: Program
   /** Where its trap is, if it has one. */
   readonly at?: Site & { readonly nth: number }
-  /** The API of an error, the dependency of an outage, or the topic of a failover or of odd inputs. */
+  /** The API of an error, the dependency of an outage, or the topic of a failover, a backlog or odd inputs. */
   readonly subject?: string
   /** Why it cannot run here. */
   readonly obstacle?: string | undefined
@@ -48,6 +48,13 @@ export type PlannedCell = PlannedRound | CellResult
 
 const FIXED_PORT = 'on Windows, samsa cannot distinguish processes with the same --port'
 
+export const GONE = 'the service came here only in the warm-up, and not again after a restart'
+const OUTWAITED =
+  "the service's client has retried one send through all of output-down, so its code has already waited that long"
+
+/** These need a service that comes to the site without any fault. */
+const OF_WARM_UP: readonly SiteFault[] = ['race', 'outlast-session', 'stop', 'hang', 'overtake']
+
 const ofWrites = {
   'hold-and-kill': 'hold-dependency',
   refuse: 'refuse-dependency',
@@ -57,6 +64,9 @@ const ofWrites = {
   'lose-retries': 'lost-dependency',
   'outlast-session': 'pause',
   race: 'race',
+  stop: 'clean-restart',
+  hang: 'hang-dependency',
+  overtake: 'overtake-dependency',
 } as const
 
 const ofInputs: Partial<Record<SiteFault, { readonly name: RoundName; readonly entry: string }>> = {
@@ -75,6 +85,9 @@ const roundsAt: Readonly<Record<Step['kind'], Partial<Record<SiteFault, RoundNam
     'lose-response': 'lost-answer',
     outage: 'output-down',
     'outlast-session': 'pause',
+    stop: 'clean-restart',
+    hang: 'hang-output',
+    overtake: 'overtake-output',
   },
   commit: {
     'hold-and-kill': 'hold-commit',
@@ -83,11 +96,12 @@ const roundsAt: Readonly<Record<Step['kind'], Partial<Record<SiteFault, RoundNam
     'kill-after': 'kill-after-commit',
     'lose-response': 'lost-commit',
     'outlast-session': 'pause',
+    stop: 'clean-restart',
   },
   write: ofWrites,
   exchange: ofWrites,
-  read: { refuse: 'refuse-dependency' },
-  response: { 'kill-after': 'kill-after-response', 'lose-response': 'lost-response' },
+  read: { refuse: 'refuse-dependency', hang: 'hang-dependency' },
+  response: { 'kill-after': 'kill-after-response', 'lose-response': 'lost-response', stop: 'clean-restart' },
 }
 
 /** All cells in the order of the table, whose sites are in the order in which an input reaches them. */
@@ -103,7 +117,7 @@ export function plannedCells(test: ServiceTest, programs: readonly Program[]): r
 export function lateCells(test: ServiceTest, program: Program, site: Site, late: LateSite): readonly PlannedCell[] {
   return chosen(test, roundsAtSite(program, site)).map((each) => {
     if (!isRound(each)) return each
-    if (each.name !== 'race' && each.name !== 'pause') return { ...each, late }
+    if (!OF_WARM_UP.includes(each.cell.fault)) return { ...each, late }
     return { ...each.cell, state: 'excluded', reason: 'it applies only to the sites of the warm-up' }
   })
 }
@@ -111,8 +125,15 @@ export function lateCells(test: ServiceTest, program: Program, site: Site, late:
 function chosen(test: ServiceTest, all: readonly PlannedCell[]): readonly PlannedCell[] {
   const { only } = test
   return all.filter(
-    (each) => only === undefined || isNamed(test, cellIn(each)) || (isRound(each) && only.includes(each.name)),
+    (each) => only === undefined || isNamed(test, cellIn(each)) || (isRound(each) && isChosenBy(only, each.name)),
   )
+}
+
+/** Why a round does not apply. Earlier rounds may have shown that. */
+export function exclusionOf({ name, obstacle, program, at }: PlannedRound): string | undefined {
+  if (obstacle !== undefined || at === undefined) return obstacle
+  if (program.goneSites.has(at.site)) return GONE
+  return name === 'hang-output' && program.outwaitedTopics.has(at.subject) ? OUTWAITED : undefined
 }
 
 export function cellIn(planned: PlannedCell): Cell {
@@ -154,7 +175,7 @@ function turnsOfErrors(rounds: readonly PlannedRound[]): ReadonlyMap<PlannedRoun
 function roundsOf(program: Program): readonly PlannedCell[] {
   const { activity, relays, sites } = program
   const cell = (site: string, fault: SiteFault) => ({ site: program.siteName(site), fault })
-  const busiest = sites.find(({ kind }) => kind === 'send') ?? sites.find(({ kind }) => kind !== 'response')
+  const busiest = busiestOf(program)
   const ofProcess = (name: RoundName, fault: SiteFault) => ({ name, program, cell: cell('process', fault) })
   return [
     ...sites.flatMap((site) => roundsAtSite(program, site)),
@@ -164,13 +185,32 @@ function roundsOf(program: Program): readonly PlannedCell[] {
     {
       ...ofProcess('clean-restart', 'stop'),
       ...(busiest && { at: { ...busiest, nth: 1 } }),
-      obstacle: hasSignals ? undefined : 'Windows has no SIGTERM',
+      obstacle: obstacleOf('clean-restart', program),
     },
     ...(activity.hasGroup
       ? [{ ...ofProcess('second-instance', 'second-instance'), obstacle: obstacleOf('second-instance', program) }]
       : []),
     ...errorRounds(program),
   ]
+}
+
+/** Where the cell of the whole process sends its SIGTERM. */
+function busiestOf({ sites }: Program): Site | undefined {
+  return sites.find(({ kind }) => kind === 'send') ?? sites.find(({ kind }) => kind !== 'response')
+}
+
+/** Whether another cell already has this fault. Those that last are slow, so each topic and each dependency gets them once. */
+function isCovered(program: Program, site: Site, nth: number, fault: SiteFault): boolean {
+  if (fault === 'stop') return nth === 1 && site === busiestOf(program)
+  if (fault === 'overtake') return nth > 1 || site.isOnce === true
+  if (fault === 'outage') return nth > 1 || site.kind !== 'send'
+  if (fault !== 'hang') return false
+  if (site.kind === 'send') return nth > 1
+  const steady = program.sites.filter(
+    ({ kind, subject, isOnce, isCached }) => subject === site.subject && kind !== 'send' && !isOnce && !isCached,
+  )
+  // The last write is the likeliest to come with every input.
+  return nth > 1 || site !== (steady.findLast(({ kind, isCommit }) => kind === 'write' && !isCommit) ?? steady.at(-1))
 }
 
 function roundsAtSite(program: Program, site: Site): readonly PlannedCell[] {
@@ -180,19 +220,20 @@ function roundsAtSite(program: Program, site: Site): readonly PlannedCell[] {
     activity.hasGroup || (name !== 'pause' && (name !== 'refuse-commit' || site.subject === 'EndTxn'))
   return Array.from({ length: site.times }, (_, index) => index + 1).flatMap((nth) =>
     faultsAt({ ...site, kind: site.kind === 'exchange' ? 'write' : site.kind }).flatMap((fault): PlannedCell | [] => {
+      if (isCovered(program, site, nth, fault)) return []
       const name = roundsAt[site.kind][fault]
       const text = program.siteName(site.times === 1 ? site.site : `${site.site} (${nth} of ${site.times})`)
       const obstacle = name && obstacleOf(name, program)
       const cell = { site: text, fault }
       if (name === undefined) return { ...cell, state: 'excluded', reason: onlyIn.simulator }
       if (name === 'race' && site.isOnce) return { ...cell, state: 'excluded', reason: 'only one input came here' }
-      const isRepeat = name === 'output-down' && nth > 1
-      return applies(name) && !isRepeat ? { name, program, at: { ...site, nth }, obstacle, cell } : []
+      return applies(name) ? { name, program, at: { ...site, nth }, obstacle, cell } : []
     }),
   )
 }
 
 function obstacleOf(name: RoundName, { activity, settings, canShareWork }: Program): string | undefined {
+  if (name === 'clean-restart') return hasSignals ? undefined : 'Windows has no SIGTERM'
   if (name === 'pause') return hasSignals ? undefined : 'Windows has no SIGSTOP'
   if (name === 'second-instance' || (name === 'race' && canShareWork))
     return settings.port === undefined || hasSignals ? undefined : FIXED_PORT
@@ -215,7 +256,8 @@ function errorRounds(program: Program): readonly PlannedCell[] {
   })
 }
 
-function roundsOfInputs({ inputs, ignore }: ServiceTest, programs: readonly Program[]): readonly PlannedRound[] {
+function roundsOfInputs(test: ServiceTest, programs: readonly Program[]): readonly PlannedRound[] {
+  const { inputs, ignore } = test
   const readerOf = (topic: string) =>
     programs.find(({ awaitedTopics }) => awaitedTopics.includes(topic)) ?? programs[0]!
   // Where a share group begins is a setting of the brokers, and not of the service.
@@ -223,12 +265,31 @@ function roundsOfInputs({ inputs, ignore }: ServiceTest, programs: readonly Prog
     ? undefined
     : inputs.find((topic) => readerOf(topic).activity.lifeOf(1).hasCommitted)
   return inputs.flatMap((subject) =>
-    faultsAt({ kind: 'input', isFirstOfGroup: subject === ofGroup }).map((fault) => {
+    faultsAt({ kind: 'input', isFirstOfGroup: subject === ofGroup }).flatMap((fault): PlannedRound | [] => {
+      const program = readerOf(subject)
+      const cell = { site: `input: ${subject}`, fault }
+      // All topics get their backlog at once.
+      if (fault === 'backlog')
+        return subject === inputs.find((topic) => readerOf(topic) === program)
+          ? backlogRound(test, program, subject, cell)
+          : []
       const { name, entry } = ofInputs[fault]!
       const obstacle = ignore.includes(entry) ? `--ignore has '${entry}'` : undefined
-      return { name, entry, subject, obstacle, program: readerOf(subject), cell: { site: `input: ${subject}`, fault } }
+      return { name, entry, subject, obstacle, program, cell }
     }),
   )
+}
+
+function backlogRound(
+  { backlogRecords }: ServiceTest,
+  program: Program,
+  subject: string,
+  cell: Cell,
+): PlannedRound | [] {
+  const commit = program.sites.find(({ kind }) => kind === 'commit')
+  if (commit === undefined) return []
+  const obstacle = backlogRecords === 0 ? '--backlog is 0' : undefined
+  return { name: 'kill-in-backlog', program, subject, cell, obstacle, at: { ...commit, nth: 1 } }
 }
 
 function roundsOfBrokers({ outputs, inputs }: ServiceTest, programs: readonly Program[]): readonly PlannedRound[] {

@@ -95,10 +95,10 @@ export class DependencyTraffic {
 
   /** Reports the request as a step, and returns the trap if it takes that. */
   see(name: RequestName, protocol: Protocol['name'] | undefined, sent = ''): Trap | undefined {
-    const { text, sql: _, ...rest } = name
+    const { text, sql, ...rest } = name
     const { phase } = this.#sites
     const { name: subject, url, isRegistry } = this.#dependency
-    const step = { ...rest, site: `${subject} ${text}`, subject }
+    const step = { ...rest, site: `${subject} ${text}`, subject, ...(sql?.isCommit && { isCommit: true as const }) }
     this.hasHttp ||= protocol === 'HTTP'
     if (isRegistry) return this.#sites.see({ ...step, kind: 'read', isCached: true }, false, '')
     this.#tallyOf(name)

@@ -4,6 +4,8 @@ import type { InterceptedRequest, Interception } from '../../../../broker/handle
 import { finishesRecords } from '../../../../cluster/requests/consumer-requests.ts'
 import { canGet, causeOf, type InjectedError, possibleErrors } from '../../../../faults/possible-errors.ts'
 import type { Api } from '../../../../protocol/apis.ts'
+import type { ProduceRequest } from '../../../../protocol/messages/00-produce.ts'
+import { BATCH_FIELD } from '../../../../protocol/record-batch.ts'
 import { nativeMonotonicMs } from '../../../../real/native-timers.ts'
 import { failedWith } from '../../../../sim/faults/failed-request.ts'
 import { getOrInsert } from '../../../../world/maps.ts'
@@ -79,10 +81,21 @@ export class KafkaSteps {
 function stepsOf(request: InterceptedRequest): readonly Step[] {
   const { api, body } = request
   if (api.name === 'Produce')
-    return request.topics().map((topic) => ({ site: `send to ${topic}`, kind: 'send', subject: topic }))
+    return request.topics().map((topic) => ({
+      site: `send to ${topic}`,
+      kind: 'send',
+      subject: topic,
+      stamp: stampOf(body as ProduceRequest),
+    }))
   const isCommit = api.name === 'OffsetCommit' || (api.name === 'EndTxn' && body['committed'] === true)
   const subject = finishesRecords(request) ? 'ShareAcknowledge' : isCommit ? api.name : undefined
   return subject === undefined ? [] : [{ site: commitSites[subject]!, kind: 'commit', subject }]
+}
+
+function stampOf({ topicData }: ProduceRequest): bigint | undefined {
+  const records = topicData[0]?.partitionData[0]?.records
+  if (!(records instanceof Uint8Array) || records.length < BATCH_FIELD.baseTimestamp + 8) return undefined
+  return new DataView(records.buffer, records.byteOffset).getBigInt64(BATCH_FIELD.baseTimestamp)
 }
 
 /** UNKNOWN_SERVER_ERROR is left to the simulator, because most clients stop at it by design. */

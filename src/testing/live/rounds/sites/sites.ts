@@ -19,6 +19,10 @@ export interface Step {
   readonly isRetried?: true
   /** Set if a process may take it only once, so that a round must restart the process. */
   readonly isCached?: true
+  /** Set for the COMMIT of a database. */
+  readonly isCommit?: true
+  /** For a send, the time of its first record. A client keeps that in its own retries, and a new send has a new one. */
+  readonly stamp?: bigint | undefined
 }
 
 export interface Site extends Step {
@@ -50,7 +54,11 @@ export interface TrapOptions {
   readonly nth?: number
   /** Whether it takes all later steps too. */
   readonly isLasting?: boolean
+  /** If set, a step counts only while this is true. */
+  readonly when?: () => boolean
   readonly onSprung?: (trap: Trap) => void
+  /** Receives each step that it takes. */
+  readonly onTaken?: (step: Step) => void
 }
 
 export class Trap {
@@ -76,7 +84,7 @@ export class Trap {
 
   /** Counts a step at its site, and returns true if it takes it. A step that only repeats an earlier one cannot be the first. */
   takes(isRepeat: boolean): boolean {
-    if (this.decision !== 'wait') return false
+    if (this.decision !== 'wait' || this.options.when?.() === false) return false
     return this.#remaining > 0 ? !isRepeat && --this.#remaining === 0 : this.options.isLasting === true
   }
 
@@ -114,6 +122,8 @@ export class Sites {
   /** The sites of all phases. Those of the start come again at each restart, but belong to no input. */
   readonly #known = new Set<string>()
   readonly #late: Site[] = []
+  /** The sites of the warm-up that have come again since. */
+  readonly #recurring = new Set<string>()
 
   /** Receives each step after the start. */
   onStep: ((step: Step, trap: Trap | undefined, sent: string | undefined) => void) | undefined
@@ -131,7 +141,9 @@ export class Sites {
     if (this.phase === 'rounds') {
       const isPoll = step.size !== undefined && this.#seen.get(key)?.isBackground === true
       const trap = this.trapAt(step.site, isRepeat || isPoll, ({ size = step.size }) => size === step.size)
+      if (!isRepeat && !isPoll && this.#seen.has(key)) this.#recurring.add(step.site)
       if (trap !== undefined) trap.step = step
+      trap?.options.onTaken?.(step)
       return trap
     }
     if (this.phase === 'start' || isRepeat) return undefined
@@ -146,6 +158,11 @@ export class Sites {
 
   trapAt(site: string, isRepeat: boolean, fits: (options: TrapOptions) => boolean): Trap | undefined {
     return [...this.traps].find((trap) => trap.options.site === site && fits(trap.options) && trap.takes(isRepeat))
+  }
+
+  /** Whether only the warm-up has come here, as to the insert of a row that all later inputs share. */
+  isDormant({ site, size }: Step): boolean {
+    return size === undefined && this.#seen.has(`${site} ${size}`) && !this.#recurring.has(site)
   }
 
   /** The sites of effects that have first appeared since the last call, and after the warm-up. */

@@ -79,15 +79,19 @@ export async function race(round: Round): Promise<void> {
 /** One pass comes to the site alone, and waits there until a later one has its response. Returns whether one has. */
 async function overtake(round: Round): Promise<boolean> {
   const { service, pace } = round
-  const { feeder, timeline, ledger, test } = service
-  const { site, nth } = round.planned.at!
+  const { feeder, timeline, ledger, test, effects } = service
+  const { site, nth, isCommit } = round.planned.at!
   const forMs = Math.round(LOCKED_MS + test.sources.length * pace.commitMs)
   const batch = await feeder.prepareRace(RACE_PASSES)
   let other: Trap | undefined
   const onSprung = (held: Trap): void => {
     const onPassed = (passing: Trap): void => {
-      timeline.add('samsa', `sees another input pass ${site}, and lets the first go on`)
-      for (const trap of [passing, held]) trap.end('release')
+      timeline.add(
+        'samsa',
+        `sees another input pass ${site}, and lets the first go on${isCommit ? ' when that is done' : ''}`,
+      )
+      passing.end('release')
+      if (!isCommit) held.end('release')
     }
     other = round.arm({ site, nth, of: 'response', onSprung: onPassed })
   }
@@ -97,6 +101,10 @@ async function overtake(round: Round): Promise<boolean> {
   await service.send(batch.slice(feeder.lineCount))
   if (held !== undefined && !(await round.until(forMs, () => other!.isSprung)))
     timeline.add('samsa', `sees no other input pass ${site}, and lets the first go on`)
+  // A reader that follows the ids of a table must get to see the later row first.
+  const rivals = batch.slice(feeder.lineCount).map(({ input }) => input)
+  const isDone = (input: Input) => effects.judge.effectsOf(input).length > 0 && !effects.differs(input)
+  if (isCommit && other?.isSprung) await round.until(test.settleMs, () => rivals.some(isDone))
   round.end('release')
   await round.awaitCommits(ledger.inputs)
   return other?.isSprung === true

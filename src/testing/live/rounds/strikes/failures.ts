@@ -1,4 +1,4 @@
-/** The rounds in which requests fail: refusals, lost responses, outages and the crashes of brokers. */
+/** The rounds in which requests fail: refusals, lost responses and the crashes of brokers. */
 
 import type { InjectedError } from '../../../../faults/possible-errors.ts'
 import type { LiveFault } from '../../../../faults/spellings.ts'
@@ -12,10 +12,6 @@ import type { Round } from './round.ts'
 /** A refusal lasts at least this many ms, and until so many attempts have failed, unless they are further apart. Spring makes ten. */
 const REFUSAL_MS = 3000
 const REFUSED_ATTEMPTS = 12
-/** HikariCP and SQLAlchemy wait 30 s for a connection. */
-export const OUTAGE_MS = 40_000
-/** sarama retries for 0.3 s by default, and kafkajs for about 10 s. */
-export const NO_REPLICAS_MS = 15_000
 /** No client retries it. */
 const REFUSAL: InjectedError = 'TOPIC_AUTHORIZATION_FAILED'
 /** A process sends these before it has any input, so one input shows whether it skips what was there. */
@@ -97,36 +93,6 @@ export async function giveError(round: Round): Promise<void> {
     if (STARTING_APIS.test(api)) round.program.processes.kill(false)
     await (JOINING_APIS.test(api) ? service.feed(1) : service.feed())
   })
-}
-
-export async function lackReplicas(round: Round): Promise<void> {
-  const error = 'NOT_ENOUGH_REPLICAS'
-  const options = { of: 'refusal', isLasting: true, error } as const
-  if (!(await round.trap(`it gets ${error}`, { kind: 'error', api: 'Produce', error }, options))) return
-  await round.service.feed()
-  await last(round, NO_REPLICAS_MS, () => round.program.activity.exits.length > 0)
-}
-
-export async function takeDown(round: Round): Promise<void> {
-  const { service } = round
-  const relay = round.program.relays.find(({ dependency }) => dependency.name === round.planned.subject)!
-  const { name } = relay.dependency
-  const refusals = relay.refusals
-  service.timeline.add('samsa', `resets the connections to ${name}, and refuses new ones`, 'fault')
-  relay.setDown(true)
-  if (relay.dependency.isRegistry) round.program.processes.kill(false)
-  await service.feed()
-  await last(round, OUTAGE_MS, () => false)
-  service.timeline.add('samsa', `accepts connections to ${name} again`)
-  if (relay.refusals > refusals) round.faults.push({ kind: 'database-restart', downMs: OUTAGE_MS })
-  else round.note = `the fault never took effect, because the service did not connect to ${name}`
-}
-
-/** The service's retries and timeouts follow real time, so a busy machine must not prolong a fault that they may outlast. */
-async function last(round: Round, ms: number, isOver: () => boolean): Promise<void> {
-  const { timeline } = round.service
-  const untilMs = timeline.nowMs + ms
-  await round.until(ms, () => isOver() || timeline.nowMs >= untilMs)
 }
 
 export async function failOver(round: Round): Promise<void> {

@@ -1,17 +1,23 @@
 /** The rounds that end the process at a site. */
 
-import { pause } from '../../../../cluster/polling.ts'
+import { becomesTrue, pause } from '../../../../cluster/polling.ts'
 import { holdMsFor } from '../../processes/output-hold.ts'
-import { namesOf } from '../ledger.ts'
 import type { RoundFault } from '../service-test.ts'
 import type { Trap } from '../sites/sites.ts'
 import { openEntities } from './between-events.ts'
+import { Progress } from './progress.ts'
 import type { Round } from './round.ts'
 
 /** A burst begins this many ms before an auto-commit is due, and has this many inputs at this interval. */
 const BURST = { leadMs: 300, inputs: 150, everyMs: 3 } as const
 /** A held commit only has to let the service run ahead. */
 const COMMIT_HOLD_MS = 1000
+/** Later requests get this many ms to pass a held one, besides twice the time that this one took to come. */
+const OVERTAKING_MS = 1000
+/** So many inputs give each of two partitions a batch. */
+const BATCH_INPUTS = 6
+/** After SIGTERM, a request waits this many ms, so that the process has seen the signal when the response comes. */
+const SIGNAL_MS = 200
 
 export async function killAt(round: Round, of: 'request' | 'response'): Promise<void> {
   const { service } = round
@@ -36,38 +42,50 @@ export async function killAt(round: Round, of: 'request' | 'response'): Promise<
 }
 
 export async function holdAndKill(round: Round): Promise<void> {
+  const forMs = round.planned.at!.kind === 'commit' ? COMMIT_HOLD_MS : holdMsFor(round.pace.commitMs)
+  const progress = new Progress(round)
+  const options = { of: 'request', isLasting: true, onSprung: () => progress.begin() } as const
+  if (await round.trap('it is held, as by a slow server', heldFault(round, forMs), options))
+    await killAfterHold(round, progress, forMs)
+}
+
+/** Only the first request is held. If the service waits for that, it is released. */
+export async function holdOneAndKill(round: Round): Promise<void> {
+  const { service } = round
+  const { site } = round.planned.at!
+  const forMs = holdMsFor(round.pace.commitMs)
+  const progress = new Progress(round)
+  const fedMs = service.clock.nowMs()
+  let later: Trap | undefined
+  const onSprung = () => {
+    progress.begin()
+    later = round.arm({ site, of: 'response', onSprung: (trap) => trap.end('release') })
+  }
+  const held = await round.trap('it is held, and later ones are not', heldFault(round, forMs), {
+    of: 'request',
+    onSprung,
+  })
+  if (held === undefined) return
+  const withinMs = OVERTAKING_MS + 2 * (service.clock.nowMs() - fedMs)
+  await service.feed()
+  await round.until(Math.min(forMs, withinMs), () => later!.isSprung)
+  if (later!.isSprung) await killAfterHold(round, progress, forMs)
+  else round.end('release')
+}
+
+export function heldFault({ planned: { at } }: Round, forMs: number): RoundFault {
+  return at!.kind === 'send' ? { kind: 'hold-output', forMs, topics: [at!.subject] } : { kind: 'held-call', forMs }
+}
+
+async function killAfterHold(round: Round, progress: Progress, forMs: number): Promise<void> {
   const { service } = round
   const { activity } = round.program
-  const { kind, subject } = round.planned.at!
-  const forMs = kind === 'commit' ? COMMIT_HOLD_MS : holdMsFor(round.pace.commitMs)
-  const fault: RoundFault =
-    kind === 'send' ? { kind: 'hold-output', forMs, topics: [subject] } : { kind: 'held-call', forMs }
-  let life = activity.lifeOf(1)
-  const onSprung = () => {
-    life = activity.lifeOf(1)
-  }
-  const first = service.ledger.inputs.length
-  if (!(await round.trap('it is held, as by a slow server', fault, { of: 'request', isLasting: true, onSprung })))
-    return
-  const hasExited = () => activity.lifeOf(1) !== life || life.problem !== undefined
-  const early = () =>
-    service.ledger.inputs
-      .slice(first)
-      .filter((input) => service.effects.isCommitted(input) && service.effects.mayLack(input))
-  // In a saga, the commit of an input says nothing about a later service.
-  const commitsAtMs = activity.committedAtMs
-  const hasMovedOn = () => service.programs.length === 1 || activity.committedAtMs > commitsAtMs
-  const isOver = () => (early().length > 0 && hasMovedOn()) || hasExited()
+  const isOver = () => progress.hasMovedOn || progress.hasExited
   const dueMs = service.timeline.nowMs + forMs
   // Some services commit a record only when later ones arrive.
   if (!(await round.until(forMs / 6, isOver))) await service.feed()
   await round.until((5 * forMs) / 6, isOver)
-  if (early().length > 0)
-    service.timeline.add(
-      'samsa',
-      `finds ${namesOf(early())} ${service.effects.doneWord(early()[0]!)}, but without output`,
-    )
-  if (!hasExited() && !round.isOver) round.program.processes.kill(true)
+  progress.kill()
   // A busy machine prolongs the hold, and the service need not outlast that.
   activity.exits = activity.exits.filter(({ atMs }) => atMs <= dueMs)
 }
@@ -81,14 +99,18 @@ export async function stop(round: Round): Promise<void> {
     return void round.faults.push({ kind: 'clean-restart' })
   }
   const api = round.api
-  let stopping: Promise<void> | undefined
+  let stopping: Promise<unknown> | undefined
   const onSprung = (trap: Trap) => {
-    stopping = processes.strike({ kind: 'clean-restart' }).finally(() => trap.end('release'))
+    stopping = processes
+      .strike({ kind: 'clean-restart' })
+      .then(() => becomesTrue(SIGNAL_MS, () => false, round.service.clock.nowMs))
+      .finally(() => trap.end('release'))
   }
   await round.trap(
     'SIGTERM comes while it is on its way',
     { kind: 'clean-restart', ...(api && { before: api }) },
     { of: 'request', onSprung },
+    () => round.service.feed(BATCH_INPUTS),
   )
   await stopping
 }

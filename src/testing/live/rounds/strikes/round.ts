@@ -6,7 +6,7 @@ import type { Program } from '../program.ts'
 import type { RoundName } from '../round-names.ts'
 import type { Service } from '../service.ts'
 import type { RoundFault } from '../service-test.ts'
-import type { LateSite, PlannedRound } from '../sites/cells.ts'
+import { GONE, type LateSite, type PlannedRound } from '../sites/cells.ts'
 import { Trap, type TrapOptions } from '../sites/sites.ts'
 import type { Pace } from '../warm-up/warm-up.ts'
 
@@ -114,12 +114,21 @@ export class Round {
     const trap = this.arm({ ...options, site, nth, onSprung })
     const isDecided = () => trap.isSprung || this.isOver
     await (late === undefined ? feed(trap) : this.#approach(late, isDecided))
-    if (at?.isOnce) await this.#restartUnless(isDecided)
-    await this.service.drive(() => (isDecided() ? 0 : 1), this.#reachingMs)
+    const isRare = () => at?.isOnce === true || this.program.lazySites.has(site)
+    if (isRare()) await this.#restartUnless(isDecided)
+    const awaitTrap = () => this.service.drive(() => (isDecided() ? 0 : 1), this.#reachingMs)
+    const isDormant = () =>
+      late === undefined && at !== undefined && at.kind !== 'commit' && this.program.steps.isDormant(at)
+    if (!(await awaitTrap()) && !isRare() && isDormant()) {
+      this.program.lazySites.add(site)
+      await this.#restartUnless(isDecided)
+      await awaitTrap()
+    }
     if (this.isOver) return undefined
     if (trap.isSprung) return trap
-    if (at?.isOnce) this.exclusion = 'the service came here only once, and not again after a restart'
+    if (isRare()) this.exclusion = GONE
     else this.note = UNREACHED
+    if (isDormant()) this.program.goneSites.add(site)
     if (late !== undefined) late.obstacle = UNREACHED
     return undefined
   }

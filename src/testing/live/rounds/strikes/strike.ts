@@ -1,10 +1,12 @@
 /** How each fault of the table is injected in real time. */
 
 import type { SiteFault } from '../../../../verdicts/sites/site-table.ts'
+import { killInBacklog } from './backlog.ts'
 import { pause, race, rebalance } from './concurrency.ts'
-import { expire, failOver, giveError, lackReplicas, loseResponse, loseRetries, refuse, takeDown } from './failures.ts'
-import { holdAndKill, killAt, stop } from './kills.ts'
+import { expire, failOver, giveError, loseResponse, loseRetries, refuse } from './failures.ts'
+import { holdAndKill, holdOneAndKill, killAt, stop } from './kills.ts'
 import { deployFirst, feedOddly } from './odd-inputs.ts'
+import { hang, lackReplicas, takeDown } from './outages.ts'
 import type { Strike } from './round.ts'
 
 const strikes: Partial<Record<SiteFault, Strike>> = {
@@ -16,6 +18,9 @@ const strikes: Partial<Record<SiteFault, Strike>> = {
   'lose-response': loseResponse,
   'lose-retries': loseRetries,
   outage: (round) => (round.planned.at === undefined ? takeDown(round) : lackReplicas(round)),
+  hang,
+  overtake: holdOneAndKill,
+  backlog: killInBacklog,
   failover: failOver,
   error: giveError,
   'outlast-session': pause,

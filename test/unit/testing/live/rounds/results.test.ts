@@ -37,6 +37,7 @@ function shard(sites: readonly CellResult[], part: Partial<ShardPart> = {}): Ser
     details: [],
     keys: [],
     isComplete: true,
+    bounds: { outageMs: 0, backlogRecords: 0, watchedMs: 5000 },
     unjudged: [],
     warnings: [],
     expect: 'at-least-once',
@@ -76,6 +77,14 @@ test('a cell that one shard has seen and none has tried is untried', () => {
     verdict: 'passed',
     isComplete: true,
   })
+})
+
+test('a merge has the widest faults of its shards, even if an older one names no bounds', () => {
+  const bounds = { outageMs: 40_000, backlogRecords: 600, watchedMs: 5000 }
+  expect(summaryOf(mergedResult([shard([]), { ...shard([]), bounds }], false)).join()).toContain(
+    'Bounds: outages of up to 40 s, a backlog of 600 records, and effects up to 5 s after the work.',
+  )
+  expect(mergedResult([{ ...shard([]), bounds: undefined as never }], false).verdict).toBe('passed')
 })
 
 test('a strict merge does not pass what a lenient shard has only warned about', () => {
@@ -176,7 +185,7 @@ test('a service that could not be tested gets the lines of one finding, with its
 test('the estimate is corrected only if it is far off', () => {
   const rounds = Array.from({ length: 65 }, () => roundAt('a'))
   const correctionsAt = (tookMs: number) => {
-    const forecast = new Forecast(rounds, { startMs: 1000, commitMs: 1600 } as never, true)
+    const forecast = new Forecast(rounds, { startMs: 1000, commitMs: 1600 } as never, true, 40_000)
     return rounds.flatMap((round, at) => forecast.after(round, { tookMs } as never, rounds.slice(at + 1)) ?? [])
   }
   expect(correctionsAt(2500)).toEqual([])

@@ -1,0 +1,79 @@
+/**
+ * The rounds whose fault outlasts the service's patience. It ends when the service exits, has finished or parked its inputs, or gives
+ * up and commits. Otherwise it ends after `--outage`.
+ */
+
+import { holdMsFor } from '../../processes/output-hold.ts'
+import type { Step } from '../sites/sites.ts'
+import { heldFault } from './kills.ts'
+import { Progress } from './progress.ts'
+import type { Round } from './round.ts'
+
+/** A client has retried through a whole outage if its last attempt came after this share of it. */
+const RETRIED_SHARE = 0.9
+
+export async function lackReplicas(round: Round): Promise<void> {
+  const { service, program } = round
+  const { timeline, test } = service
+  const error = 'NOT_ENOUGH_REPLICAS'
+  const progress = new Progress(round)
+  let first: { readonly stamp: Step['stamp']; readonly atMs: number } | undefined
+  let retriedMs = 0
+  const onTaken = ({ stamp }: Step): void => {
+    first ??= { stamp, atMs: timeline.nowMs }
+    if (stamp !== undefined && stamp === first.stamp) retriedMs = timeline.nowMs - first.atMs
+  }
+  const options = { of: 'refusal', isLasting: true, error, onTaken, onSprung: () => progress.begin() } as const
+  if (!(await round.trap(`it gets ${error}`, { kind: 'error', api: 'Produce', error }, options))) return
+  await outlast(round, progress, 1)
+  if (retriedMs > RETRIED_SHARE * test.outageMs) program.outwaitedTopics.add(round.planned.at!.subject)
+}
+
+/** The held requests are never executed. Their connections close at the end. */
+export async function hang(round: Round): Promise<void> {
+  const progress = new Progress(round)
+  const options = { of: 'request', isLasting: true, onSprung: () => progress.begin() } as const
+  if (await round.trap('it gets no response', heldFault(round, round.service.test.outageMs), options))
+    await outlast(round, progress, 1)
+}
+
+export async function takeDown(round: Round): Promise<void> {
+  const { service } = round
+  const relay = round.program.relays.find(({ dependency }) => dependency.name === round.planned.subject)!
+  const { name } = relay.dependency
+  const refusals = relay.refusals
+  const progress = new Progress(round)
+  service.timeline.add('samsa', `resets the connections to ${name}, and refuses new ones`, 'fault')
+  relay.setDown(true)
+  if (relay.dependency.isRegistry) round.program.processes.kill(false)
+  await service.feed()
+  // The reset of an idle connection may end the first process before it has seen any input.
+  await outlast(round, progress, 2, () => relay.refusals > refusals)
+  service.timeline.add('samsa', `accepts connections to ${name} again`)
+  if (relay.refusals > refusals) round.faults.push({ kind: 'database-restart', downMs: service.test.outageMs })
+  else round.note = `the fault never took effect, because the service did not connect to ${name}`
+}
+
+/**
+ * A service that commits at once may have an outbox, whose relay can still give up, so its fault goes on. One that has committed is
+ * killed at the end, because its client could otherwise deliver what only that still has.
+ */
+async function outlast(round: Round, progress: Progress, exitsMax: number, hasTakenEffect = () => true): Promise<void> {
+  const { service, program, pace } = round
+  const { timeline, clock, test } = service
+  // The service's retries and timeouts follow real time, so a busy machine must not prolong the fault.
+  const beganMs = timeline.nowMs
+  const exits = program.activity.exits.length
+  const promptUntilMs = clock.nowMs() + holdMsFor(pace.commitMs)
+  let isDetached = false
+  const isOver = (): boolean => {
+    if (timeline.nowMs - beganMs >= test.outageMs || program.activity.exits.length >= exits + exitsMax) return true
+    if (!hasTakenEffect()) return false
+    isDetached ||= progress.hasMovedOn && clock.nowMs() < promptUntilMs
+    return progress.isDone || (progress.hasMovedOn && !isDetached)
+  }
+  // Some services commit a record only when later ones arrive.
+  await service.feed()
+  await round.until(test.outageMs, isOver)
+  if (progress.hasMovedOn || (progress.hasCommittedAll && !progress.isDone)) progress.kill({ isAnyProcess: true })
+}

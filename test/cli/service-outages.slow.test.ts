@@ -1,0 +1,112 @@
+/** The rounds of `samsa chaos` whose faults last, or hit a busy service. The runs of a test mostly wait, so they overlap. */
+
+import { once } from 'node:events'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { fileURLToPath } from 'node:url'
+import { beforeEach, expect, onTestFinished, test } from 'vitest'
+import { findingId } from '../../src/verdicts/findings/finding-id.ts'
+import { onlyThorough } from '../support/amount.ts'
+import { withoutPosixShell } from '../support/platform.ts'
+import { samsaInTests } from '../support/processes/samsa.ts'
+
+const { start, path } = samsaInTests()
+const courier = fileURLToPath(new URL('../unit/testing/live/programs/courier.cjs', import.meta.url))
+const LOST = { code: 10, verdict: 'lost' }
+const PASSED = { code: 0, isComplete: true }
+let runs = 0
+
+beforeEach(({ skip }) => skip(...withoutPosixShell))
+
+function begin(trait: string, options: string) {
+  const report = `report-${++runs}`
+  const edges = options.includes('--dependency') ? ['--', 'env', 'DEPOT={depot}'] : ['--output=parcels', '--']
+  const args = `chaos --input orders:2 --settle 1s --outage 6s --may-exit --report ${report} ${options}`.split(' ')
+  const { child, ended } = start([...args, ...edges, process.execPath, courier, trait])
+  const read = () => JSON.parse(readFileSync(path(`${report}/result.json`), 'utf8'))
+  return { child, result: ended.then((end) => ({ ...end, ...read() })) }
+}
+
+const chaos = (trait: string, options: string) => begin(trait, options).result
+
+/** Returns the option for it. */
+async function startDepot(): Promise<string> {
+  const depot = createServer((_, response) => response.end()).listen(0, '127.0.0.1')
+  onTestFinished(() => void depot.close())
+  await once(depot, 'listening')
+  return `--dependency depot=127.0.0.1:${(depot.address() as AddressInfo).port}`
+}
+
+test('an outage or a hang of an output outlasts a service that gives up, and a pass states its length', async () => {
+  const results = await Promise.all([
+    chaos('gives-up', '--only output-down'),
+    chaos('times-out', '--only output-down'),
+    chaos('times-out', '--only hang-output'),
+    chaos('persists', '--only output-down --only hang-output'),
+  ])
+  expect(results).toMatchObject([LOST, LOST, LOST, { ...PASSED, bounds: { outageMs: 6000, backlogRecords: 0 } }])
+  expect(results[3].stdout).toMatch(/Bounds: outages of up to 6 s, no backlog.*PASSED 2 of 2/s)
+})
+
+test('the outage of a dependency ends when the service exits or parks its inputs', async () => {
+  const depot = await startDepot()
+  const results = await Promise.all([
+    chaos('times-out', `${depot} --only hang-dependency`),
+    chaos('exits', `${depot} --only dependency-down --outage 1h`),
+    chaos('parks', `${depot} --only dependency-down --outage 1h --dead-letters errors`),
+  ])
+  expect(results).toMatchObject([LOST, PASSED, { code: 0 }])
+})
+
+test('a backlog shows a batch that is committed after its first chunk', async () => {
+  const id = findingId({
+    damages: [{ kind: 'lost', place: 'parcels' }],
+    cell: { site: 'commit offsets', fault: 'kill-after' },
+  })
+  writeFileSync(path('accepted.yaml'), `- { id: ${id}, lost: [parcels], sites: [commit offsets], reason: known }`)
+  const options = '--only kill-in-backlog --backlog 100'
+  expect(
+    await Promise.all([
+      chaos('chunks', options),
+      chaos('chunks', `${options} --accepted accepted.yaml`),
+      chaos('persists', options),
+    ]),
+  ).toMatchObject([LOST, { code: 0, accepted: [{ count: 1 }] }, { ...PASSED, bounds: { backlogRecords: 100 } }])
+})
+
+test('a slow service gets a smaller backlog', { timeout: 600_000 }, async ({ skip }) => {
+  skip(...onlyThorough)
+  const result = await chaos('slow', '--only kill-in-backlog')
+  expect(result).toMatchObject(PASSED)
+  expect(result.bounds.backlogRecords).toBeLessThan(100)
+})
+
+test('later requests overtake a held one, and SIGTERM comes at each site', async () => {
+  const depot = await startDepot()
+  const results = await Promise.all([
+    chaos('pool', `${depot} --only overtake-dependency`),
+    chaos('skips-at-stop', `${depot} --only clean-restart`),
+    chaos('persists', `${depot} --only overtake-dependency --only clean-restart`),
+  ])
+  expect(results).toMatchObject([LOST, LOST, PASSED])
+  expect(results[2].stdout).toContain('PASSED 3 of 3')
+})
+
+test('a site to which only a new process comes is struck after a restart', { timeout: 600_000 }, async ({ skip }) => {
+  skip(...onlyThorough)
+  writeFileSync(path('sample'), '{"key": "a-{n}", "value": 1}\n{"key": "b-{n}", "value": 2}')
+  const options = '--sample sample --ignore depot/kinds --strict --only refuse-dependency'
+  const result = await chaos('registers-kinds', `${await startDepot()} ${options}`)
+  expect(result).toMatchObject({ ...PASSED, stdout: expect.stringContaining('PASSED 2 of 2') })
+})
+
+test('after Ctrl-C, the result counts the rounds that have passed, and none has failed', async () => {
+  const { child, result } = begin('persists', '--verbose --only lost-answer --only hang-output --outage 1h')
+  child.stdout!.on('data', (text) => /passed +lost-answer/.test(String(text)) && child.kill('SIGINT'))
+  expect(await result).toMatchObject({
+    code: 130,
+    stdout: expect.stringMatching(/^INTERRUPTED.* 1 of 2 rounds had passed/m),
+    rounds: [{ outcome: 'passed' }, { outcome: 'passed' }, { outcome: 'skipped', verdict: 'interrupted' }],
+  })
+})

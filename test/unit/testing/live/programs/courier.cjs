@@ -1,0 +1,63 @@
+// Passes each order on: to the topic `parcels`, or to the HTTP server in DEPOT. Each argument changes one thing about that.
+
+const { setTimeout: sleep } = require('node:timers/promises')
+const { Kafka, Partitioners, logLevel } = require('kafkajs')
+
+const is = (trait) => process.argv.includes(trait)
+const kafka = new Kafka({ brokers: [process.env.KAFKA_BROKERS], logLevel: logLevel.NOTHING })
+const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner, retry: { retries: 0 } })
+const consumer = kafka.consumer({ groupId: 'courier', maxWaitTimeInMs: 100 })
+const send = (topic, key) => producer.send({ topic, messages: [{ key, value: '' }] })
+const exit = () => process.exit(1)
+const PATIENCE_MS = 2000
+const kinds = new Set()
+let isStopping = false
+
+async function post(path, key) {
+  const options = { method: 'POST', headers: { 'idempotency-key': key }, body: '{}' }
+  if (!(await fetch(`http://${process.env.DEPOT}/${path}`, options)).ok) throw new Error('refused')
+}
+
+async function deliver(key) {
+  if (is('registers-kinds') && !kinds.has(key[0])) await post('kinds', key[0]).then(() => kinds.add(key[0]))
+  await (process.env.DEPOT ? post('parcels', key) : send('parcels', key))
+}
+
+async function persist(key) {
+  const untilMs = Date.now() + PATIENCE_MS
+  while (await deliver(key).catch(() => sleep(200, true))) {
+    if (Date.now() < untilMs) continue
+    if (is('gives-up')) return
+    if (is('parks')) return send('errors', key)
+    if (is('exits')) exit()
+  }
+}
+
+async function handle({ key }) {
+  if (is('slow')) await sleep(1000)
+  await Promise.race([persist(String(key)), ...(is('times-out') ? [sleep(PATIENCE_MS)] : [])])
+}
+
+async function eachBatch({ batch: { topic, partition, messages } }) {
+  const commit = ({ offset }) => consumer.commitOffsets([{ topic, partition, offset: String(Number(offset) + 1) }])
+  for (const [index, message] of messages.entries()) {
+    if (is('pool')) void handle(message).then(() => commit(message), exit)
+    else if (isStopping) await commit(message)
+    else if (!is('chunks')) await handle(message).then(() => commit(message))
+    else await handle(message).then(() => (index % 20 === 19 || message === messages.at(-1)) && commit(messages.at(-1)))
+  }
+}
+
+async function main() {
+  if (is('skips-at-stop'))
+    process.on('SIGTERM', () => {
+      isStopping = true
+      setTimeout(() => process.exit(0), 2000)
+    })
+  consumer.on(consumer.events.CRASH, exit)
+  await producer.connect()
+  await consumer.subscribe({ topic: 'orders', fromBeginning: true })
+  await consumer.run({ autoCommit: false, eachBatch })
+}
+
+void main()
