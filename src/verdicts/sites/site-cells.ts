@@ -15,7 +15,7 @@ const faultsByKind = {
   /** The service's own response to a request. */
   response: ['kill-before', 'kill-after', 'lose-response', 'outlast-session', 'stop'],
   /** A topic that samsa feeds. */
-  input: ['twice', 'undecodable', 'no-offsets', 'backlog'],
+  input: ['twice', 'undecodable', 'no-offsets', 'backlog', 'stop'],
   /** A table that samsa feeds. */
   rows: ['slow-commit'],
   /** All requests of one of Kafka's APIs. */

@@ -256,7 +256,7 @@ function errorRounds(program: Program): readonly PlannedCell[] {
   })
 }
 
-function roundsOfInputs(test: ServiceTest, programs: readonly Program[]): readonly PlannedRound[] {
+function roundsOfInputs(test: ServiceTest, programs: readonly Program[]): readonly PlannedCell[] {
   const { inputs, ignore } = test
   const readerOf = (topic: string) =>
     programs.find(({ awaitedTopics }) => awaitedTopics.includes(topic)) ?? programs[0]!
@@ -265,7 +265,7 @@ function roundsOfInputs(test: ServiceTest, programs: readonly Program[]): readon
     ? undefined
     : inputs.find((topic) => readerOf(topic).activity.lifeOf(1).hasCommitted)
   return inputs.flatMap((subject) =>
-    faultsAt({ kind: 'input', isFirstOfGroup: subject === ofGroup }).flatMap((fault): PlannedRound | [] => {
+    faultsAt({ kind: 'input', isFirstOfGroup: subject === ofGroup }).flatMap((fault): PlannedCell | [] => {
       const program = readerOf(subject)
       const cell = { site: `input: ${subject}`, fault }
       // All topics get their backlog at once.
@@ -273,7 +273,9 @@ function roundsOfInputs(test: ServiceTest, programs: readonly Program[]): readon
         return subject === inputs.find((topic) => readerOf(topic) === program)
           ? backlogRound(test, program, subject, cell)
           : []
-      const { name, entry } = ofInputs[fault]!
+      const odd = ofInputs[fault]
+      if (odd === undefined) return { ...cell, state: 'excluded', reason: onlyIn.simulator }
+      const { name, entry } = odd
       const obstacle = ignore.includes(entry) ? `--ignore has '${entry}'` : undefined
       return { name, entry, subject, obstacle, program, cell }
     }),
