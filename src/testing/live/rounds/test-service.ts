@@ -84,7 +84,7 @@ class Rounds {
     if (pace instanceof Finding) return resultOf(this.#service, undefined, this.#log.played, this.#player.warnings)
     const { open, warnings } = new Schedule(this.#service)
     return {
-      forecast: new Forecast(open, pace, needsCommits(this.#service, pace)).opening,
+      forecast: new Forecast(open, pace, needsCommits(this.#service, pace), this.#service.test.outageMs).opening,
       warnings: [...this.#player.warnings.sentences, ...warnings],
     }
   }
