@@ -33,6 +33,8 @@ export type Ranges = { readonly [R in Role]?: Check }
 export const fieldLimits = {
   /** Clock skews and jumps in either direction, in milliseconds: ten years. */
   clockOffsetMs: 3650 * 86_400_000,
+  /** The outages and the timers of an application, in milliseconds: a day. */
+  lastingMs: 86_400_000,
   /** Nodes in one list: those of two clusters. */
   nodes: 18,
   /** Partitions of all topics together. */

@@ -29,14 +29,16 @@ producer.connect()
   .then(() => consumer.subscribe({ topic: 'orders', fromBeginning: true }))
   .then(() => consumer.run({ eachMessage: bill }))`
 
-export async function searched(service: string, sample = '{"key": "o-{n}", "value": {"id": "o-{n}"}}') {
+const SAMPLE = '{"key": "o-{n}", "value": {"id": "o-{n}"}}'
+
+export async function searched(service: string, { sample = SAMPLE, compare = 'true' } = {}) {
   const file = written({
     'app.sim.mjs': `export default {
       cluster: { brokers: 1, topics: ['invoices'] },
       http: { 'bank.example': () => new Response() },
       processes: { billing: { file: 'service.cjs' } },
       inputs: { orders: 'orders.jsonl' },
-      compare: true,
+      compare: ${compare},
       settleMs: 20_000,
     }`,
     'service.cjs': service,
@@ -45,13 +47,15 @@ export async function searched(service: string, sample = '{"key": "o-{n}", "valu
   const application = await Application.open(file)
   const profile = await rehearse(application, nodeHost())
   const cells = profile.search!.cells.map(({ site, fault, error = fault }) => `${site}, ${error}`)
-  return async (cell: string): Promise<string> => {
+  const tryCell = async (cell: string): Promise<string> => {
     expect(cells).toContain(cell)
     const { result } = await application.run(
       generateApplicationPlan(cells.indexOf(cell) + 1, profile, null),
       nodeHost(),
     )
     expect(countsOf(result, 'cell').size).toBe(1)
+    if (countsOf(result, 'excluded').size > 0) return 'excluded'
     return result.violations.map(applicationHeadline)[0] ?? 'passed'
   }
+  return Object.assign(tryCell, { cells, search: profile.search! })
 }

@@ -20,5 +20,7 @@ test('an effect that comes minutes after the commit is compared too', async () =
 }, 60_000)
 
 test('a sample on which the service does not act tests nothing', async () => {
-  await expect(searched(right, '{"value": "no JSON {n}"}')).rejects.toThrow(/^NOT TESTED: .*the input changes no topic/)
+  await expect(searched(right, { sample: '{"value": "no JSON {n}"}' })).rejects.toThrow(
+    /^NOT TESTED: .*the input changes no topic/,
+  )
 }, 60_000)

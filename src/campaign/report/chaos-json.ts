@@ -17,7 +17,7 @@ import { checkedInvariants } from '../../sim/report/invariant-catalog.ts'
 import { storyLines } from '../../sim/report/story.ts'
 import { findingJson } from '../../verdicts/report/finding-report.ts'
 import { tableJson } from '../../verdicts/report/table-report.ts'
-import { acceptedIn, campaignShortfall, tableOf } from './application/cell-results.ts'
+import { acceptedIn, boundsOf, campaignShortfall, tableOf } from './application/cell-results.ts'
 import { seedFindings } from './application/seed-findings.ts'
 import { categoryTallies } from './categories.ts'
 import { type Cause, causesOf } from './causes.ts'
@@ -88,6 +88,7 @@ function applicationJson(report: ChaosReport): object {
       compared,
       masked,
       untraced,
+      bounds: boundsOf(report),
       unjudged: unjudgedOf(report),
       isComplete: campaignShortfall(report) === undefined,
     }),

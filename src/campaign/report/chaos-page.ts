@@ -25,11 +25,12 @@ import {
   whatIsWrong,
 } from '../../sim/report/story.ts'
 import { categoryOf } from '../../sim/run/category-of.ts'
+import { boundsLine } from '../../verdicts/report/bounds.ts'
 import { inCompare, unjudgedLines } from '../../verdicts/report/completeness.ts'
 import { findingHtml } from '../../verdicts/report/finding-report.ts'
 import { tableHtml } from '../../verdicts/report/table-report.ts'
 import { findingHeading } from '../../verdicts/report/verdict-words.ts'
-import { acceptedIn, campaignShortfall, missedClause, tableOf } from './application/cell-results.ts'
+import { acceptedIn, boundsOf, campaignShortfall, missedClause, tableOf } from './application/cell-results.ts'
 import { verdictLine } from './application/result-lines.ts'
 import { seedFindings, seedsByCause } from './application/seed-findings.ts'
 import { categoryTallies } from './categories.ts'
@@ -114,11 +115,13 @@ function findingsSection(report: ChaosReport, link: string): string {
     const state = isStale ? 'no longer fails, so remove it' : `seen ${counted(count, 'time')}`
     return `<li><code>${escapeHtml(id)}</code> (${state}): ${escapeHtml(reason)}</li>`
   })
+  const bounds = boundsOf(report)
   return [
     ...seedFindings(report).map(
       (finding) => findingHtml(finding) + (finding.seeds[0] === report.shrunk?.seed ? link : ''),
     ),
     table.length === 0 ? '' : `<h2>Sites and faults</h2>${tableHtml(table)}`,
+    bounds === undefined ? '' : `<p>${boundsLine(bounds)}</p>`,
     accepted.length === 0 ? '' : `<h2>Accepted findings</h2><ul>${accepted.join('')}</ul>`,
   ].join('\n')
 }

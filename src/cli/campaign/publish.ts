@@ -3,7 +3,7 @@
 import { readdirSync } from 'node:fs'
 import { basename } from 'node:path'
 import { annotationLines } from '../../campaign/report/annotations.ts'
-import { campaignShortfall, missedClause, tableOf } from '../../campaign/report/application/cell-results.ts'
+import { boundsOf, campaignShortfall, missedClause, tableOf } from '../../campaign/report/application/cell-results.ts'
 import { closingLines, coverageLines, explanationLines } from '../../campaign/report/application/result-lines.ts'
 import { campaignFiles, FAILURE_PAGE } from '../../campaign/report/campaign-files.ts'
 import { givenLines } from '../../campaign/report/given-choices.ts'
@@ -16,6 +16,7 @@ import { counted } from '../../render/figures.ts'
 import { unjudgedOf } from '../../sim/report/application-counts.ts'
 import { type ChaosReport, shrunkFailuresOf } from '../../sim/report/chaos-report.ts'
 import { storyLines } from '../../sim/report/story.ts'
+import { boundsLine } from '../../verdicts/report/bounds.ts'
 import { inCompare, unjudgedLines } from '../../verdicts/report/completeness.ts'
 import { inState, tableLines } from '../../verdicts/report/table-report.ts'
 import { ExitCode, exitCodeFor } from '../exit-codes.ts'
@@ -92,6 +93,8 @@ export function printReport(report: ChaosReport): void {
   const table = tableOf(report)
   if (report.shrunk !== undefined || table !== undefined) print('')
   if (table !== undefined) for (const line of tableLines(table)) print(line)
+  const bounds = boundsOf(report)
+  if (bounds !== undefined) print(boundsLine(bounds))
   for (const line of unjudgedLines(unjudgedOf(report), inCompare)) print(line)
 }
 

@@ -1,8 +1,8 @@
 /** The faults of what an application uses outside Kafka. */
 
-import { integer, optional } from '../../world/checks.ts'
+import { integer, listOf, optional, trueOrFalse } from '../../world/checks.ts'
 import type { Entries } from '../entry.ts'
-import { downMs, duration, text } from '../field.ts'
+import { downMs, duration, fieldLimits, text } from '../field.ts'
 
 export const applicationEntries = {
   'slow-call': {
@@ -33,6 +33,18 @@ export const applicationEntries = {
       'A host responds with status 500, a database with an error, and `effect` throws. A call to a process loses its connection.',
     targets: ['call'],
     fields: {},
+    modes: { application: {} },
+  },
+  outage: {
+    summary: 'a call, a statement or a send keeps failing without being executed',
+    details:
+      'That lasts for `forMs`, for 1 000 attempts, or until the process exits. A send needs its `topics`. With `isSilent`, no response comes for all of `forMs`.',
+    targets: ['call'],
+    fields: {
+      forMs: { ...duration, maximum: fieldLimits.lastingMs },
+      isSilent: optional(trueOrFalse),
+      topics: optional(listOf(text, fieldLimits.partitions)),
+    },
     modes: { application: {} },
   },
   'database-restart': {

@@ -16,6 +16,8 @@ export const planLimits = {
   count: 1000,
   /** Sum of `count` over all operations. */
   countTotal: 20_000,
+  /** The inputs of an application that wait at once. */
+  backlog: 10_000,
   operations: 2000,
   faults: 1000,
   /** Clients and machines of services together. */

@@ -111,7 +111,8 @@ function afterOperator({ after }: FailingBroker, act: (done: () => void) => void
   return { carriedOut: true, answer: undefined, hold: { of: 'request', onHeld, decision }, delayUs: 0 }
 }
 
-function respondWith(error: InjectedError, request: InterceptedRequest, carriedOut: boolean): Interception {
+/** The error alone, without the effect of its cause. */
+export function respondWith(error: InjectedError, request: InterceptedRequest, carriedOut: boolean): Interception {
   const { api, context, body } = request
   const code = errorCode[error]
   if (api === apis.metadata) return amended((response) => failedMetadata(error, response as MetadataResponseInput))

@@ -16,6 +16,7 @@ import { NO_NODE, nobody } from '../loop/event-queue.ts'
 import type { Fault, NodeTarget } from './fault.ts'
 import { kindOf } from './kinds/table.ts'
 import { LossBudget, type LossBudgetOptions } from './loss-budget.ts'
+import { Outages } from './outages.ts'
 import type { CallVerdict, Step } from './step.ts'
 import type { FaultEnvironment, LastingInterceptor, Target } from './target.ts'
 import { type SentMessage, Triggers } from './triggers.ts'
@@ -38,6 +39,7 @@ interface Due {
 }
 
 export class FaultEngine {
+  readonly outages: Outages
   readonly #options: FaultEngineOptions
   readonly #triggers: Triggers
   readonly #budget: LossBudget
@@ -58,12 +60,13 @@ export class FaultEngine {
   constructor(options: FaultEngineOptions) {
     this.#options = options
     this.#triggers = new Triggers((target, node, fault) => (this.#resolve(target, fault) ?? node) === node)
+    this.outages = new Outages(() => options.machines.loop.nowUs)
     this.#budget = new LossBudget(options)
   }
 
   /** When the last of the faults so far has ended, or will end. */
   get activeUntilUs(): number {
-    return this.#activeUntilUs
+    return Math.max(this.#activeUntilUs, this.outages.endUs)
   }
 
   /** Faults fire from now on, and their times count from now. */
@@ -126,7 +129,7 @@ export class FaultEngine {
 
   /** A request has arrived at a broker. If the one that triggered a fault was lost, the next one of its client takes its place. */
   onRequest(node: number, request: InterceptedRequest): Interception | undefined {
-    let lasting: Interception | undefined
+    let lasting = this.outages.onRequest(request)
     for (const intercept of this.#lasting) {
       const interception = intercept(node, request)
       if (interception === 'ended') this.#lasting.delete(intercept)
@@ -147,14 +150,17 @@ export class FaultEngine {
   /** Returns undefined if the step triggers no fault. Otherwise the step must not continue in this event. */
   onStep(step: Step): CallVerdict | undefined {
     const faults = this.#triggers.onStep(step)
-    if (faults.length === 0) return undefined
+    if (faults.length === 0) return this.outages.onStep(step)
     const origin = this.#options.plan.nodes[0]!.id
     const verdicts = faults.flatMap((fault) => {
-      const verdict = kindOf(fault.strike).onCall?.(fault.strike)
+      const client = this.#clientNamed(step.instance)!
+      const verdict = kindOf(fault.strike).onCall?.(fault.strike, step, this.#target(fault, client))
       if (verdict === undefined) this.#due.push({ fault, origin, asker: step.instance })
-      else this.#fired(fault, false, this.#clientNamed(step.instance)!)
+      else this.#fired(fault, false, client)
       return verdict ?? []
     })
+    const ofOutage = this.outages.onStep(step)
+    if (ofOutage !== undefined) verdicts.push(ofOutage)
     return {
       delayMs: verdicts.reduce((sum, { delayMs }) => sum + delayMs, 0),
       isLost: verdicts.some(({ isLost }) => isLost),
@@ -232,6 +238,7 @@ export class FaultEngine {
     return {
       faultId: fault.id,
       budget: this.#budget,
+      outages: this.outages,
       ...this.#options,
       node,
       victim: (id = node) => {

@@ -9,7 +9,7 @@ import type { DiskOperation, DiskOperationKind, DiskVerdict } from '../devices/s
 import type { SegmentVerdict } from '../devices/sim-network/network-faults.ts'
 import type { Chooser } from '../draws/chooser.ts'
 import type { LossBudget } from './loss-budget.ts'
-import type { CallVerdict } from './step.ts'
+import type { CallVerdict, Step } from './step.ts'
 import type { Target } from './target.ts'
 
 export type StrikeOf<K extends Kind> = FaultIn<'plan' | 'application', K>
@@ -41,7 +41,7 @@ export interface Injector<S> {
   /** Whether `onRequest` can act on this request. If not, the fault waits for the client's next one. Default: it can. */
   fits?(strike: S, request: InterceptedRequest): boolean
   /** Injects it into the effect of an application that triggered it. */
-  onCall?(strike: S): CallVerdict
+  onCall?(strike: S, step: Step, target: Target): CallVerdict
   /** Whom it disturbs and for how long, if its target is `node`. Default: its target, for its `forMs` or `downMs`. */
   disturbs?(strike: S, node: number): Disturbance
   /** What it did, as a clause for a timeline. */

@@ -233,7 +233,7 @@ function triggerProblem({ trigger, strike }: Fault, at: JsonPath): Problem | und
   const { inject, onDisk, onCall, onRequest } = kindOf(strike)
   const ofMessage = onRequest === undefined ? ['request', 'response'] : ['request']
   const needed = onDisk !== undefined ? ['disk'] : onCall !== undefined ? ['step'] : ofMessage
-  const precedes = strike.kind === 'held-call' || strike.kind === 'refused-call'
+  const precedes = strike.kind === 'held-call' || strike.kind === 'refused-call' || strike.kind === 'outage'
   if (precedes && trigger.on === 'step' && trigger.when !== 'before')
     return wrong(trigger.when, [...at, 'trigger', 'when'], `before for ${strike.kind}`)
   if (inject !== undefined || needed.includes(trigger.on)) return undefined

@@ -158,6 +158,15 @@ export interface PlannedApplication {
    * the first input. Default: false.
    */
   readonly isBetweenEvents?: boolean
+  /**
+   * All inputs come at once, or with `at-fault` those that are left when a step triggers a fault. Steps are counted from the first
+   * input. Default: they come in overlapping rounds.
+   */
+  readonly burst?: 'at-start' | 'at-fault'
+  /** About how many inputs come then. Default: as few as in any other run. */
+  readonly backlog?: number
+  /** For how many milliseconds more the run goes on after its work and its faults, so that slow timers fire. Default: 0. */
+  readonly timerMs?: number
   /** The number of the cell that the plan tries, counted from 1. Default: its faults are random. */
   readonly cell?: number
   /** The id of the finding for which the plan of a cell was saved. It finds the cell again after the code has changed. */

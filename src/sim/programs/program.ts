@@ -109,6 +109,8 @@ export interface Progress {
   readonly settleMs: number
   /** The virtual time at which one of its groups last committed a higher offset than before. */
   readonly advancedUs: number
+  /** The virtual time at which one of its processes last restarted, or 0. */
+  readonly restartedUs: number
   /** Called once the topics exist, before the processes start. */
   prepare(client: Client): Promise<void>
   /** Returns the first goal that it has not met, or undefined. The message says that it has had `waitedUs`. */

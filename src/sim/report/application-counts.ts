@@ -40,7 +40,7 @@ export function invariantCounts(report: Counts): ReadonlyMap<string, number> {
 
 /** The faults of processes that no run had. */
 export function missingFaults({ struck, search }: Pick<ChaosReport, 'struck' | 'search'>): readonly string[] {
-  const isOnlyInCells = (kind: string) => kind === 'held-call' || kind === 'refused-call'
+  const isOnlyInCells = (kind: string) => ['held-call', 'refused-call', 'outage'].includes(kind)
   return processFaults.filter((kind) => !struck.has(kind) && (search !== undefined || !isOnlyInCells(kind)))
 }
 

@@ -88,6 +88,7 @@ export type ApplicationCount =
   | 'step'
   | 'crash'
   | 'hidden'
+  | 'excluded'
   | 'warning'
   | 'idle'
   | 'unused'

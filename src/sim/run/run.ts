@@ -45,6 +45,8 @@ import type { Violation, ViolationKind } from './verdict.ts'
 
 /** More events than any plan needs. A run that exceeds this is stuck. */
 const EVENTS_MAX = 5_000_000
+/** An application may wait for hours, and is never quite idle. */
+const EVENTS_PER_WAITED_MS = 10
 
 export class Run implements RunContext {
   readonly plan: Plan
@@ -95,7 +97,7 @@ export class Run implements RunContext {
       seed: plan.seed,
       network: plan.network,
       sizes: plan.sizes,
-      eventsMax: EVENTS_MAX,
+      eventsMax: EVENTS_MAX + EVENTS_PER_WAITED_MS * waitsMsOf(plan),
       onNodeError: (node, error) => this.#nodeFailed(node, error),
       onHalt: (node, reason) => this.#halted(node, reason),
       onTrace: (node, _incarnation, event) => this.#onTrace(node, event),
@@ -365,4 +367,11 @@ export class Run implements RunContext {
 
 function count(map: Map<string, number>, key: string): void {
   map.set(key, (map.get(key) ?? 0) + 1)
+}
+
+function waitsMsOf({ application, faults }: Plan): number {
+  return faults.reduce(
+    (sum, { strike }) => sum + (strike.kind === 'outage' ? strike.forMs : 0),
+    application?.timerMs ?? 0,
+  )
 }

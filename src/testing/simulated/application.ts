@@ -16,6 +16,7 @@ import { getOrInsert } from '../../world/maps.ts'
 import { ApplicationError } from './application-error.ts'
 import { ApplicationCode } from './code/application-code.ts'
 import { Globals } from './code/globals.ts'
+import { backlogBaseline } from './compare/backlog-runs.ts'
 import type { Baseline } from './compare/comparison.ts'
 import { type Learned, learn, type RunManner, type RunUnjudged } from './compare/healthy-runs.ts'
 import { definedProfile, REHEARSAL_QUIET_MS } from './defined-profile.ts'
@@ -64,7 +65,7 @@ export class Application {
   sampleSummaries: readonly string[] = []
   /** Whether the simulation has `compare`. Undefined until it has been loaded. */
   #compares: boolean | undefined
-  /** By the groups that start with offsets. */
+  /** By the length of the runs, their backlog, and the groups that start with offsets. */
   readonly #learned = new Map<string, Promise<Learned>>()
 
   private constructor(file: string, code: ApplicationCode) {
@@ -99,15 +100,15 @@ export class Application {
    * What the healthy runs show. It is not part of a plan, because a saved plan must judge the code as it is today.
    * @throws {ApplicationError}
    */
-  learned({ busyMs, quietMs, groups }: PlannedApplication, host: Host): Promise<Learned> {
-    return getOrInsert(this.#learned, JSON.stringify([busyMs, groups]), async () => {
+  learned({ busyMs, quietMs, timerMs, backlog, groups }: PlannedApplication, host: Host): Promise<Learned> {
+    return getOrInsert(this.#learned, JSON.stringify([busyMs, timerMs, backlog, groups]), async () => {
       const simulation = await this.definition()
       // A service that is never idle gets time instead.
       const waits =
         quietMs === 0
           ? { busyMs: busyMs + REHEARSAL_QUIET_MS, quietMs }
           : { busyMs, quietMs: Math.max(quietMs, REHEARSAL_QUIET_MS) }
-      const known = { ...waits, ...(groups && { groups }) }
+      const known = { ...waits, ...(timerMs && { timerMs }), ...(backlog && { backlog }), ...(groups && { groups }) }
       const { versions: databases } = this.databases
       const profile = { ...definedProfile(simulation, this.file), ...known, ...(simulation.databases && { databases }) }
       return await learn(simulation, profile, this.unjudged(host))
@@ -130,7 +131,14 @@ export class Application {
     if (!isJudged || !this.#compares) return await this.#run(plan, host, options, undefined)
     // The breakpoints of a debugger must be reached in the user's plan first, and not in the healthy runs.
     if (inspectorUrl() !== undefined && this.#learned.size === 0) await this.#run(plan, host, options, undefined)
-    return await this.#run(plan, host, options, (await this.learned(plan.application!, host)).baseline)
+    const { backlog, ...usual } = plan.application!
+    const { baseline: ofUsual } = await this.learned(usual, host)
+    const judge =
+      backlog === undefined ? ofUsual : await backlogBaseline(usual, ofUsual, this.learned(plan.application!, host))
+    if (typeof judge !== 'string') return await this.#run(plan, host, options, judge)
+    const run = await this.#run({ ...plan, application: usual, faults: [] }, host, options, ofUsual)
+    const excluded = applicationCounter('excluded', `${usual.cell} ${secrets.hide(judge)}`)
+    return { ...run, result: { ...run.result, coverage: new Map([...run.result.coverage, [excluded, 1]]) } }
   }
 
   async #run(

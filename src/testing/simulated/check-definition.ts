@@ -4,9 +4,21 @@ import { inspect } from 'node:util'
 import type { TopicOptions } from '../../cluster/topics/create-topics.ts'
 import { invariantProblem } from '../../extension/check-extension.ts'
 import { FORMATS, isExportFormat } from '../../record-files/exports/formats.ts'
+import { planLimits } from '../../sim/checks/limits.ts'
 import { NODE_ID_MAX } from '../../sim/plan/topology.ts'
 import { processFaults } from '../../sim/swarm/application/profile.ts'
-import { anyText, isObject, listOf, must, object, oneOf, optional, problemOf } from '../../world/checks.ts'
+import {
+  anyText,
+  integer,
+  isObject,
+  listOf,
+  MILLISECONDS,
+  must,
+  object,
+  oneOf,
+  optional,
+  problemOf,
+} from '../../world/checks.ts'
 import { type FieldKinds, fieldProblem, textsProblem } from '../../world/field-problem.ts'
 import { ApplicationError } from './application-error.ts'
 import { workloadProblem } from './check-extensions.ts'
@@ -62,6 +74,9 @@ const compareShape = object({
   checked: optional(listOf(anyText)),
   expect: optional(oneOf('at-least-once', 'exactly-once')),
   deadLetters: optional(listOf(anyText)),
+  outageMs: optional(integer(0, planLimits.lastingMs, MILLISECONDS)),
+  backlog: optional(integer(0, planLimits.backlog)),
+  timerMs: optional(integer(0, planLimits.lastingMs, MILLISECONDS)),
 })
 const faultList = {
   ...listOf(oneOf(...processFaults)),

@@ -6,7 +6,7 @@ import type { TopicsToCreate } from '../../cluster/topics/create-topics.ts'
 import type { AnyInvariant } from '../../extension/facts.ts'
 import type { ExportFormat } from '../../record-files/exports/formats.ts'
 import type { ProcessFault } from '../../sim/swarm/application/profile.ts'
-import type { CompareOptions } from '../../verdicts/judge/compare-options.ts'
+import type { SimulatedCompareOptions } from './compare/search-limits.ts'
 import type { OperationContext, Workload } from './extensions.ts'
 import type { DatabaseDefinitions, DatabaseKinds, DatabaseViews } from './outside/databases/definition.ts'
 
@@ -36,7 +36,7 @@ export interface Simulation<Outside = undefined, Kinds extends DatabaseKinds = D
   /** How the files of `inputs` are read and encoded. */
   readonly samples?: SimulatedSamples
   /** Each run must end as the runs without faults do, and each fault is tried at each site. Default: false. */
-  readonly compare?: boolean | CompareOptions
+  readonly compare?: boolean | SimulatedCompareOptions
   /** Must hold after each effect, send and commit. */
   readonly always?: Checks<NoInfer<Outside>, NoInfer<Kinds>>
   /** Must hold once the faults have ended and the application has had time to catch up. */

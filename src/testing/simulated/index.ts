@@ -33,6 +33,7 @@ export {
   type SimulationOptions,
   type SimulationResult,
 } from './assert-simulation.ts'
+export type { SimulatedCompareOptions } from './compare/search-limits.ts'
 export type {
   CheckContext,
   Checks,

@@ -7,32 +7,28 @@ import { reasonOfFailedStart } from '../../render/problems.ts'
 import type { Host } from '../../sim/loop/host.ts'
 import { parsePlan } from '../../sim/parse/parse.ts'
 import { outputBefore } from '../../sim/story/process-story.ts'
-import {
-  busyFor,
-  generateApplicationPlan,
-  healthyPlan,
-  rehearsalPlan,
-} from '../../sim/swarm/application/application-plan.ts'
+import { generateApplicationPlan, rehearsalPlan } from '../../sim/swarm/application/application-plan.ts'
 import type { ApplicationProfile } from '../../sim/swarm/application/profile.ts'
 import { groupBy } from '../../world/maps.ts'
 import type { Application, ApplicationRun } from './application.ts'
 import { ApplicationError, CAN_BE_SIMULATED } from './application-error.ts'
-import { checkHealthy, NothingExpected } from './compare/healthy-runs.ts'
+import { checkHealthy } from './compare/healthy-runs.ts'
+import { runLengths } from './compare/late-effects.ts'
 import { type SearchOptions, searchOf } from './compare/site-search.ts'
 import { definedProfile, REHEARSAL_QUIET_MS } from './defined-profile.ts'
 import { nextStepOf } from './init/next-step.ts'
 import { INSERT } from './inputs/rows.ts'
+import { FEEDER } from './inputs/samples.ts'
 import { idleMistakes, type Mistake, START_IT } from './limits/idle-mistakes.ts'
 import type { Participation } from './limits/participation.ts'
 import { NEVER_STARTS } from './run/failed-starts.ts'
+import { slowTimersOf } from './sandbox/time/timers.ts'
 import { describeExit } from './story/process-journal.ts'
 
 /** In later runs it counts as idle this long after its longest pause. Consumers wait up to 5 s for a fetch by default. */
 const QUIET_MARGIN_MS = 6000
 /** For how long faults are drawn if it never stops working. */
 const ENDLESS_BUSY_MS = 20_000
-/** `compare` looks for effects that come this long after the work, as those of a buffer do. A service that is never idle costs more. */
-const LATE_MS = { idle: 360_000, endless: 130_000 }
 /** More different steps than this are a sign of names that contain data. */
 const STEPS_MAX = 100
 const ERRORS_MAX = 4
@@ -85,7 +81,7 @@ export async function rehearse(
 /** Adds the cells, if the simulation has `compare`. */
 async function withSearch(
   profile: ApplicationProfile,
-  { running: { comparison, feeder, activity } }: ApplicationRun,
+  { running: { comparison, feeder, activity, instances } }: ApplicationRun,
   { application, host, only }: SearchOptions & { readonly application: Application; readonly host: Host },
 ): Promise<ApplicationProfile> {
   if (comparison === undefined) return profile
@@ -97,22 +93,14 @@ async function withSearch(
     .filter(([group]) => hasOffsets(group))
     .map(([group, topics]) => [group, [...topics].filter(isDeclared).sort()] as const)
   const early = { ...profile, groups: Object.fromEntries(groups.filter(([, topics]) => topics.length > 0)) }
-  const late = busyFor(early, early.quietMs === 0 ? LATE_MS.endless : LATE_MS.idle)
-  const learned = await application.learned(early, host).catch((error: unknown) => {
-    // Only the longest of the runs may have seen the effects, or none.
-    if (!(error instanceof NothingExpected)) throw error
-  })
-  const lateRun =
-    learned &&
-    (await application.run(healthyPlan('serial', late), host, { ...learned.serial, baseline: learned.baseline }))
-  const hasLateEffects = lateRun === undefined || lateRun.result.violations.length > 0
   const { inputs = {} } = await application.definition()
   const fedTables = Object.keys(inputs).flatMap((name) => (name.startsWith(INSERT) ? name.slice(INSERT.length) : []))
-  const compared = { ...(hasLateEffects ? late : early), ...(fedTables.length > 0 && { fedTables }) }
-  return {
-    ...compared,
-    search: await searchOf(await application.learned(compared, host), compared, application.unjudged(host), only),
-  }
+  const timers = [...instances.values()].flatMap(({ incarnation, process }) =>
+    incarnation?.isAlive && process !== FEEDER ? slowTimersOf(incarnation) : [],
+  )
+  const lengths = await runLengths({ ...early, ...(fedTables.length > 0 && { fedTables }) }, timers, application, host)
+  const learned = await application.learned(lengths.profile, host)
+  return { ...lengths.profile, search: await searchOf(learned, lengths, application.unjudged(host), only) }
 }
 
 function observedProfile(defined: ApplicationProfile, { result, running }: ApplicationRun): ApplicationProfile {

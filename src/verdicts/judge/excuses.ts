@@ -18,9 +18,29 @@ const HALF_DONE =
   'a parked input has only some of its changes, and samsa does not try whether a second attempt completes them'
 
 /** Whether the inputs that this place mentions are parked. */
-export function parksInputs(place: Pick<Place, 'kind' | 'name'>, { options, places }: Expectation): boolean {
-  const isUnused = (places.get(labelOf(place))?.groups.size ?? 0) === 0
-  return isDeadLetters(place, options) || (place.kind === 'table' && isUnused && namesDeadLetters(place))
+export function parksInputs(place: Pick<Place, 'kind' | 'name'>, expectation: Expectation): boolean {
+  const isNamedSo = place.kind === 'table' && isUnused(place, expectation) && namesDeadLetters(place)
+  return isNamedSo || isDeadLetters(place, expectation.options)
+}
+
+/**
+ * After an outage, a service may park its inputs in a topic that no other fault has made it use, so its name is enough. Returns the
+ * expectation in which such topics are dead letters, and a warning for each.
+ */
+export function withParkingTopics(expectation: Expectation, places: readonly Place[]) {
+  const { options } = expectation
+  const isNew = (place: Place) => place.items.length > 0 && isUnused(place, expectation) && !isLeftOut(place, options)
+  const names = places.flatMap((place) =>
+    place.kind === 'topic' && namesDeadLetters(place) && isNew(place) ? place.name : [],
+  )
+  return {
+    expectation: { ...expectation, options: { ...options, deadLetters: [...(options.deadLetters ?? []), ...names] } },
+    warnings: names.map((name) => `an outage has sent inputs to the topic ${name}, which by its name has dead letters`),
+  }
+}
+
+function isUnused(place: Pick<Place, 'kind' | 'name'>, { places }: Expectation): boolean {
+  return (places.get(labelOf(place))?.groups.size ?? 0) === 0
 }
 
 export class Excuses {

@@ -5,6 +5,8 @@ import { counted, grouped } from '../../render/figures.ts'
 export interface Bounds {
   /** The longest outage or hang that the service had to survive, in milliseconds; 0 if none was tried. */
   readonly outageMs: number
+  /** Set if an outage also ends after this many attempts. */
+  readonly attempts?: number
   /** The most records that waited in a topic at once; 0 if no backlog was tried. */
   readonly backlogRecords: number
   /** How long samsa looked for effects after the work, in milliseconds. */
@@ -12,14 +14,15 @@ export interface Bounds {
 }
 
 /** `Bounds: outages of up to 15 min, a backlog of 600 records, and effects up to 6 min after the work.` */
-export function boundsLine({ outageMs, backlogRecords, watchedMs }: Bounds): string {
-  const outages = outageMs === 0 ? 'no lasting outage' : `outages of up to ${spanOf(outageMs)}`
+export function boundsLine({ outageMs, attempts, backlogRecords, watchedMs }: Bounds): string {
+  const orAttempts = attempts === undefined ? '' : ` or ${counted(attempts, 'attempt')}`
+  const outages = outageMs === 0 ? 'no lasting outage' : `outages of up to ${spanOf(outageMs)}${orAttempts}`
   const backlog = backlogRecords === 0 ? 'no backlog' : `a backlog of ${counted(backlogRecords, 'record')}`
   return `Bounds: ${outages}, ${backlog}, and effects up to ${spanOf(watchedMs)} after the work.`
 }
 
-/** Rounded down, because it is a promise. */
-function spanOf(ms: number): string {
+/** `15 min`. It is rounded down, because a bound is a promise. */
+export function spanOf(ms: number): string {
   if (ms >= 2 * 3_600_000) return `${grouped(Math.floor(ms / 3_600_000))} h`
   return ms >= 2 * 60_000 ? `${Math.floor(ms / 60_000)} min` : `${Math.floor(ms / 1000)} s`
 }

@@ -24,6 +24,7 @@ export const ignorable = {
   firstDeployment: 'first deployment',
   twice: 'repeated input',
   undecodable: 'undecodable input',
+  lateEffects: 'late effects',
 } as const
 
 /** A failed check. `about` tells a finding of the comparison from a user's check with the same name. */

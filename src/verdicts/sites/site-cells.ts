@@ -51,7 +51,6 @@ const neededTraits: Partial<Record<SiteFault, Exclude<keyof SiteTraits, 'kind'>>
 /** Why a cell is excluded in the mode that cannot inject its fault. */
 export const onlyIn = {
   simulator: 'only the simulator has this cell',
-  realTime: 'only a test in real time has this cell',
 } as const
 
 export function faultsAt(site: SiteTraits): readonly SiteFault[] {

@@ -8,6 +8,7 @@ import { unusedParts } from '../../../sim/report/extension-counts.ts'
 import { bareCell } from '../../../sim/swarm/application/profile.ts'
 import { type AcceptedResult, acceptedResults } from '../../../verdicts/findings/accepted.ts'
 import { goneClause, namesCell } from '../../../verdicts/findings/finding-id.ts'
+import type { Bounds } from '../../../verdicts/report/bounds.ts'
 import { shortfallOf } from '../../../verdicts/report/completeness.ts'
 import { applicable, inState } from '../../../verdicts/report/table-report.ts'
 import type { CellResult, SiteTable } from '../../../verdicts/sites/site-table.ts'
@@ -25,6 +26,19 @@ export function tableOf(report: ChaosReport): SiteTable | undefined {
   return [...resultsBySeed(report), ...excluded]
     .filter((cell) => isChosen(cell, report.only))
     .sort((a, b) => order.get(a.site)! - order.get(b.site)!)
+}
+
+/** A bound counts only if a cell has tried it. */
+export function boundsOf(report: ChaosReport): Bounds | undefined {
+  const { bounds } = report.search ?? {}
+  const tried = new Set(inState(resultsBySeed(report), 'passed', 'failed').map(({ fault }) => fault))
+  return (
+    bounds && {
+      ...bounds,
+      outageMs: tried.has('outage') ? bounds.outageMs : 0,
+      backlogRecords: tried.has('backlog') ? bounds.backlogRecords : 0,
+    }
+  )
 }
 
 /** What keeps a campaign from being complete, or undefined. A strict shard answers only for its own cells. */
@@ -64,7 +78,12 @@ function resultsBySeed(report: ChaosReport): readonly CellResult[] {
   const { search, from, seeds, broken } = report
   if (search === undefined) return []
   const tried = countsOf(report, 'cell')
-  const hidden = [...countsOf(report, 'hidden').keys()]
+  const reasonOf = (what: 'hidden' | 'excluded') => {
+    const names = [...countsOf(report, what).keys()]
+    return (seed: number) => names.find((name) => name.startsWith(`${seed} `))?.slice(`${seed} `.length)
+  }
+  const whyHidden = reasonOf('hidden')
+  const whyExcluded = reasonOf('excluded')
   const violations = new Map(broken.map(({ seed, violation }) => [seed, violation]))
   const acceptances = [...countsOf(report, 'accepted-at').keys()].map((name) => name.split(' '))
   const acceptedAt = groupBy(acceptances, ([seed]) => Number(seed))
@@ -77,11 +96,12 @@ function resultsBySeed(report: ChaosReport): readonly CellResult[] {
       const failure = failureOf(violation, planned)
       return { ...cell, state: 'failed', reason: failure.title, command: repeatCommand(failure, seed, report) }
     }
+    const exclusion = whyExcluded(seed)
+    if (exclusion !== undefined) return { ...cell, state: 'excluded', reason: exclusion }
     const command = replayCommand(seed, report)
     if (tried.has(String(seed))) return { ...cell, state: 'passed', command }
-    const prefix = `${seed} `
     const reason =
-      hidden.find((name) => name.startsWith(prefix))?.slice(prefix.length) ??
+      whyHidden(seed) ??
       (seed >= from && seed < from + seeds ? 'the run did not reach the fault' : 'the search did not get there')
     return { ...cell, state: 'untried', reason, command }
   })

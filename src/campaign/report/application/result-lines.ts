@@ -5,6 +5,7 @@ import { printable } from '../../../render/printable.ts'
 import { unjudgedOf, untestedLines, warningLines } from '../../../sim/report/application-counts.ts'
 import { type ChaosReport, shrunkFailuresOf } from '../../../sim/report/chaos-report.ts'
 import { reproducedClause } from '../../../sim/report/story.ts'
+import { boundsLine } from '../../../verdicts/report/bounds.ts'
 import { inCompare, remarkLines } from '../../../verdicts/report/completeness.ts'
 import { acceptedLines, remainingLines, summaryLine } from '../../../verdicts/report/finding-report.ts'
 import { inState, tableSummary } from '../../../verdicts/report/table-report.ts'
@@ -14,7 +15,7 @@ import { groupBy } from '../../../world/maps.ts'
 import { cellsFrom } from '../../seed-choice.ts'
 import { replayCommand } from '../causes.ts'
 import { differenceLines, summaryLine as injectedLine, verdictLines } from '../tally.ts'
-import { acceptedIn, campaignShortfall, tableOf } from './cell-results.ts'
+import { acceptedIn, boundsOf, campaignShortfall, tableOf } from './cell-results.ts'
 import { seedFindings } from './seed-findings.ts'
 
 /** The other seven lines have the samples, the header, what was tried, the report, a shard's file, what is accepted, and the verdict. */
@@ -61,6 +62,7 @@ export function verdictLine(report: ChaosReport): string {
 function triedLine(report: ChaosReport): string {
   const { search, from, seeds, only, broken } = report
   const table = tableOf(report) ?? []
+  const bounds = boundsOf(report)
   const random = seeds - cellsFrom(from, search)
   const isPass = broken.length === 0 && seeds > 0
   const sentences = [
@@ -70,6 +72,7 @@ function triedLine(report: ChaosReport): string {
       ? ['They change with the code, so a pass does not prove a fix.']
       : []),
     ...(search === undefined ? [injectedLine(report)] : isPass ? scopeLines(search.scope) : []),
+    ...(isPass && bounds !== undefined ? [boundsLine(bounds)] : []),
   ]
   return printable(sentences.join(' ') || 'No fault was tried.')
 }

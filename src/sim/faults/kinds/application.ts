@@ -30,6 +30,17 @@ export const applicationInjectors: Injectors<typeof applicationEntries> = {
     onCall: () => ({ delayMs: 0, isLost: false, isRefused: true }),
     describe: (_strike, victim) => `a call${victim.of} is refused`,
   },
+  outage: {
+    needs: 'application',
+    onCall(strike, step, { outages, machines, node }) {
+      const { incarnation } = machines.node(node)
+      outages.begin(strike, step, () => machines.node(node).incarnation !== incarnation)
+      return { delayMs: 0, isLost: false }
+    },
+    disturbs: () => ({ nodes: [], forMs: 0, process: 'running' }),
+    describe: ({ forMs, isSilent, topics }, victim) =>
+      `${topics === undefined ? `a call${victim.of} and its repeats` : `the sends to ${topics.join(' and ')}`} ${isSilent === true ? `get no response for ${forMs} ms` : `fail for ${forMs} ms, or until ${victim.name} exits`}`,
+  },
   'database-restart': {
     needs: 'application',
     inject: ({ database, downMs }, { services }) => services?.restartDatabase(database, downMs),

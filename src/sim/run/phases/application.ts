@@ -19,12 +19,16 @@ const POLLS_MS = [310, 470, 590, 730, 830]
 const PATIENCE = 3
 /** An application that is never idle, and is compared with healthy runs, gets a session and this time to repeat its work. */
 const REPEAT_MS = 15_000
+/** After an outage, a growing backoff may delay the next attempt by this many times its length. */
+const BACKOFF = 2
+/** A process that keeps restarting would never let its timers fire. */
+const TIMER_WAITS_MAX = 4
 
 /** @throws {CheckFailed} if a goal is not met */
 export async function runApplication(run: Run, progress: Progress): Promise<void> {
   const { plan, programs, faults } = run
   const { loop } = run.machines
-  const { busyMs = 0, quietMs = 0, groups } = plan.application ?? {}
+  const { busyMs = 0, quietMs = 0, timerMs = 0, groups } = plan.application ?? {}
   const marginMs = () => (quietMs === 0 && groups !== undefined ? progress.sessionMs + REPEAT_MS : quietMs)
   const setupClient = await boot(run)
   if (setupClient !== undefined && plan.application?.groups !== undefined) await progress.prepare(setupClient)
@@ -39,14 +43,15 @@ export async function runApplication(run: Run, progress: Progress): Promise<void
   await sleepUntil(loop, startUs + busyMs * 1000)
   // The input is late if the application is stuck at its start. Without it, that application would pass.
   if (progress.awaitsInput()) await until(run, () => programs.haveEnded || !progress.awaitsInput())
-  const busyUntilUs = loop.nowUs
-  await until(run, () => isIdle() || isOverdue(Math.max(busyUntilUs, faults.activeUntilUs)))
+  if (timerMs > 0) await awaitTimers(run, progress, timerMs)
+  const timersEndUs = loop.nowUs
+  await until(run, () => isIdle() || isOverdue(Math.max(timersEndUs, faults.activeUntilUs)))
   const isBusy = !isIdle()
 
   await allReady(run, healCore(run), 'although all faults are healed')
   const healedUs = loop.nowUs
   const isLate = (): boolean => {
-    const settleUs = (busyMs + progress.settleMs) * 1000
+    const settleUs = (busyMs + progress.settleMs + BACKOFF * faults.outages.longestMs + PATIENCE * timerMs) * 1000
     // A slow application gets more time while its groups advance. One that never stops would get it for no reason.
     const sinceUs = quietMs === 0 ? healedUs : Math.min(progress.advancedUs, healedUs + PATIENCE * settleUs)
     return programs.haveEnded || loop.nowUs >= Math.max(healedUs, sinceUs) + settleUs
@@ -57,6 +62,15 @@ export async function runApplication(run: Run, progress: Progress): Promise<void
   if (unmet === undefined) return run.sites[0].model.apply({ type: 'RunEnded' })
   progress.recordState()
   throw unmet
+}
+
+/** A restart sets the timers again, and a timer that fires may trigger the next fault. */
+async function awaitTimers({ faults, machines: { loop } }: Run, progress: Progress, timerMs: number): Promise<void> {
+  let sinceUs = loop.nowUs
+  for (let waits = 0; waits < TIMER_WAITS_MAX && loop.nowUs < sinceUs + timerMs * 1000; waits++) {
+    await sleepUntil(loop, sinceUs + timerMs * 1000)
+    sinceUs = Math.max(sinceUs, faults.activeUntilUs, progress.restartedUs)
+  }
 }
 
 /** Also waits for a process that is stopping, because its successor may repeat its work. */

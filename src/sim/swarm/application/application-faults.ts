@@ -12,7 +12,7 @@ import type { Draft } from '../draft.ts'
 import { afterMs, aroundRequest, type Chain } from '../faults/chain.ts'
 import { drawChains } from '../faults/draw-chains.ts'
 import { drawStrike, type FaultScope, faultScopeOf, memberApis } from '../faults/scope.ts'
-import type { Access, ApplicationProfile, CountedStep, ProcessFault } from './profile.ts'
+import type { Access, ApplicationProfile, CountedStep, PlannedCell, ProcessFault } from './profile.ts'
 
 interface Scope extends FaultScope {
   readonly profile: ApplicationProfile
@@ -262,7 +262,10 @@ function troubledTransaction(choose: Chooser, scope: Scope, round: number): Chai
 
 /** The faults of a cell, at the occurrence that has its number in this run. */
 function anyCell(choose: Chooser, { profile }: Scope): Chain | undefined {
-  const cells = profile.search?.cells.filter(({ chain }) => chain.length > 0) ?? []
+  // The others need inputs of their own, or runs that are much longer.
+  const fits = ({ chain, input }: PlannedCell) =>
+    chain.length > 0 && !input?.burst && !input?.timerMs && chain.every(({ strike }) => strike.kind !== 'outage')
+  const cells = profile.search?.cells.filter(fits) ?? []
   return cells.length === 0 ? undefined : choose.pick('cell', cells).chain
 }
 

@@ -63,7 +63,7 @@ export function rehearsalPlan(profile: ApplicationProfile): Plan {
 
 /** The plan that tries a cell. Its run is the same for any seed. */
 export function cellPlan({ site, chain, input }: PlannedCell, seed: number, profile: ApplicationProfile): Plan {
-  const plan = healthyPlan('base', profile)
+  const plan = healthyPlan(input?.burst !== undefined && input.backlog === undefined ? 'batches' : 'base', profile)
   const accepted = profile.accepted && { ...profile.accepted, site }
   const application = { ...plan.application!, cell: seed, ...input, ...(accepted && { accepted }) }
   return { ...plan, seed, seedOffset: plan.seed - seed, application, faults: numberChains([chain]) }
@@ -88,7 +88,7 @@ function brokersNeededBy({ topics }: ApplicationProfile): number {
 }
 
 function withoutFaults(choose: Chooser, seed: number, profile: ApplicationProfile): Plan {
-  const { file, busyMs, quietMs, databases, groups } = profile
+  const { file, busyMs, quietMs, timerMs, backlog, databases, groups } = profile
   const brokers = profile.brokers ?? Math.max(brokersNeededBy(profile), choose.pick('brokers', [1, 3, 3]))
   return {
     version: PLAN_VERSION,
@@ -108,6 +108,8 @@ function withoutFaults(choose: Chooser, seed: number, profile: ApplicationProfil
       file,
       busyMs,
       quietMs,
+      ...(timerMs !== undefined && { timerMs }),
+      ...(backlog !== undefined && { backlog }),
       ...(groups && { groups }),
       ...(databases && { databases, commitMeanUs: choose.pick('commit', [300, 2000, 4000]) }),
     },

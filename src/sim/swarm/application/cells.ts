@@ -6,12 +6,14 @@
 import { type InjectedError, possibleErrors, waysToFail } from '../../../faults/possible-errors.ts'
 import { type Api, apis } from '../../../protocol/apis.ts'
 import { ignorable } from '../../../verdicts/report/verdict-words.ts'
-import { faultsAt, onlyIn, type SiteTraits } from '../../../verdicts/sites/site-cells.ts'
+import { faultsAt, type SiteTraits } from '../../../verdicts/sites/site-cells.ts'
 import { LOST_RETRIES, type SiteFault, siteFaults } from '../../../verdicts/sites/site-table.ts'
 import type { Trigger } from '../../faults/fault.ts'
 import type { Strike } from '../../faults/kinds/table.ts'
 import { RESPOND, type RequestStep } from '../../faults/step.ts'
-import { afterMs, type Chain } from '../faults/chain.ts'
+import { afterMs, beside, type Chain } from '../faults/chain.ts'
+import { backlogChains, heldAndKilled, kill, stoppedAt } from './busy-cells.ts'
+import { outageChains } from './outage-cells.ts'
 import {
   type Access,
   type ApplicationProfile,
@@ -21,7 +23,7 @@ import {
   type SiteSearch,
 } from './profile.ts'
 
-type StepTrigger = Extract<Trigger, { on: 'step' }>
+export type StepTrigger = Extract<Trigger, { on: 'step' }>
 
 /** One occurrence of a step in that run. */
 export interface StepSite {
@@ -30,6 +32,10 @@ export interface StepSite {
   readonly before: StepTrigger
   /** Its first occurrence, counted from the first input. Absent unless samsa feeds the input. */
   readonly first: StepTrigger | undefined
+  /** The same in a run whose inputs come all at once. Absent if that run lacks the site. */
+  readonly atOnce?: StepTrigger | undefined
+  /** The topics of a send, or the route of a call. */
+  readonly target: string | undefined
   /** Absent if the process never learns the result, as with acks=0. */
   readonly after: StepTrigger | undefined
   /** The same occurrence as a request to a broker. */
@@ -43,6 +49,8 @@ export interface StepSite {
   readonly isOfConsumer: boolean
   /** Set if no healthy run has the site: the cell in whose run it occurs. */
   readonly cause?: PlannedCell
+  /** Set if only runs that wait this long for timers have the site. */
+  readonly timerMs?: number
 }
 
 /** A step of the serial run between two events of an entity. Its trigger counts from the first input. */
@@ -66,6 +74,11 @@ export interface Sites {
   readonly fedTopics: readonly string[]
   /** The entries of `ignore`, of which some rule out faults. */
   readonly ignored: readonly string[]
+  /** How long an outage lasts, in milliseconds, and how many inputs a backlog has. With 0, there are no such cells. */
+  readonly outageMs: number
+  readonly backlog: number
+  /** Set if some effects come only in runs that wait this long for timers. */
+  readonly timerMs?: number | undefined
 }
 
 /** The requests that get Kafka's errors. */
@@ -75,9 +88,6 @@ export const struckApis: readonly Api[] = [
   ...[apis.addPartitionsToTxn, apis.addOffsetsToTxn, apis.txnOffsetCommit, apis.endTxn],
 ]
 
-/** A client commits every 5 s by default, and gives up on a request much later. */
-const KILL_AFTER_MS = 7000
-const DOWN_MS = 1000
 const SLOW_COMMIT_MS = 4000
 const THROTTLE_MS = 2000
 /** For a process without a group, whose callers and locks have timeouts too. */
@@ -85,8 +95,6 @@ const SESSION_MS_DEFAULT = 30_000
 const BEYOND_SESSION_MS = 12_000
 /** The wait is long enough for most polls, and shorter than most timeouts. The second instance lets the first migrate alone. */
 const RACE_MS = { wait: 4500, rivalAfter: 1000, rivalFor: 90_000 }
-
-const kill = { kind: 'process-kill', downMs: DOWN_MS } as const
 
 /** No client retries these. */
 const refusals: Readonly<Record<RequestStep, InjectedError>> = {
@@ -107,7 +115,7 @@ export function cellsOf(sites: Sites, profile: ApplicationProfile): Omit<SiteSea
   const all = [
     ...inputCells(sites, profile),
     ...(profile.fedTables ?? []).flatMap(rowCells),
-    ...sites.steps.flatMap((site) => stepCells(site, profile)),
+    ...sites.steps.flatMap((site) => stepCells(site, sites, profile)),
     ...(sites.gaps ?? []).flatMap((site) => gapCells(site, profile)),
     ...sites.requests
       .flatMap(requestCells)
@@ -126,18 +134,28 @@ export function cellsOf(sites: Sites, profile: ApplicationProfile): Omit<SiteSea
   }
 }
 
-function inputCells({ fedTopics, ignored }: Sites, { groups = {} }: ApplicationProfile): readonly Candidate[] {
-  const ofGroup = fedTopics.find((topic) => Object.values(groups).some((topics) => topics.includes(topic)))
+function inputCells({ fedTopics, ignored, steps, backlog }: Sites, profile: ApplicationProfile): readonly Candidate[] {
+  const ofGroup = fedTopics.find((topic) => Object.values(profile.groups ?? {}).some((all) => all.includes(topic)))
+  const ofBacklog = backlog > 0 ? backlogChains(steps) : {}
   return fedTopics.flatMap((topic) => {
-    const cell = (fault: SiteFault, input: NonNullable<PlannedCell['input']>, entry: string) => ({
-      cell: { site: `input: ${topic}`, fault, chain: [], input },
+    const site = `input: ${topic}`
+    const odd = (fault: SiteFault, input: NonNullable<PlannedCell['input']>, entry: string) => ({
+      cell: { site, fault, chain: [], input },
       reason: ignored.includes(entry) ? `\`ignore\` has '${entry}'` : undefined,
     })
-    return faultsAt({ kind: 'input', isFirstOfGroup: topic === ofGroup }).map((kind) =>
-      kind === 'twice' || kind === 'undecodable'
-        ? cell(kind, { oddInput: { topic, kind } }, ignorable[kind])
-        : cell(kind, { isFirstDeployment: true }, ignorable.firstDeployment),
-    )
+    return faultsAt({ kind: 'input', isFirstOfGroup: topic === ofGroup }).flatMap((fault): Candidate | [] => {
+      if (fault === 'twice' || fault === 'undecodable')
+        return odd(fault, { oddInput: { topic, kind: fault } }, ignorable[fault])
+      if (fault === 'no-offsets') return odd(fault, { isFirstDeployment: true }, ignorable.firstDeployment)
+      // All topics have their backlogs together.
+      const chain = topic === ofGroup ? ofBacklog[fault] : undefined
+      if (chain === undefined) return []
+      const { process } = chain[0]!.trigger as StepTrigger
+      return {
+        cell: { site, fault, chain, input: { burst: 'at-start', backlog } },
+        reason: exclusionOf(chain, process, profile),
+      }
+    })
   })
 }
 
@@ -148,39 +166,50 @@ function rowCells(table: string): readonly Candidate[] {
   }))
 }
 
-function stepCells(at: StepSite, profile: ApplicationProfile): readonly Candidate[] {
+function stepCells(at: StepSite, sites: Sites, profile: ApplicationProfile): readonly Candidate[] {
   const { site, before, access, cause } = at
-  const chains = chainsAt(at, profile)
+  const chains = { ...chainsAt(at, profile), ...outageChains(at, sites) }
   const faults = faultsAt({
     kind: kindOf(at),
     isRetried: at.isRetried,
     commits: access === 'commit' || at.autocommit !== undefined,
     hasThreads: profile.withThreads?.includes(before.process!),
   })
-  return faults.map((fault): Candidate => {
-    const chain = chains[fault]
-    if (chain === undefined) {
-      const reason = fault in chains ? 'the step has no request or no response of its own' : onlyIn.realTime
-      return { cell: { site, fault, chain: [] }, reason }
-    }
-    if (fault === 'race' && cause !== undefined)
-      return { cell: { site, fault, chain }, reason: 'the site appears only after another fault' }
-    const input: PlannedCell['input'] = {
-      ...cause?.input,
-      ...(fault === 'reorder' && { callbackOrder: 'reversed' }),
-      ...(fault === 'race' && at.first !== undefined && { racing: before.process! }),
-    }
-    return {
-      cell: {
-        site,
-        fault,
-        chain,
-        input,
-        ...(cause && { chain: beside(cause.chain, chain), after: [bareCell(cause)] }),
-      },
-      reason: exclusionOf(chain, before.process, profile),
-    }
-  })
+  return faults
+    .filter((fault) => fault in chains)
+    .map((fault): Candidate => {
+      const chain = chains[fault]
+      if (chain === undefined)
+        return { cell: { site, fault, chain: [] }, reason: 'the step has no request or no response of its own' }
+      const timerMs = at.timerMs ?? (outlastsTimers(fault, at) ? sites.timerMs : undefined)
+      if (fault === 'race' && cause !== undefined)
+        return { cell: { site, fault, chain }, reason: 'the site appears only after another fault' }
+      const input: PlannedCell['input'] = {
+        ...cause?.input,
+        ...(fault === 'reorder' && { callbackOrder: 'reversed' }),
+        ...(fault === 'race' && at.first !== undefined && { racing: before.process! }),
+        ...(fault === 'stop' && at.atOnce !== undefined && { burst: 'at-start' }),
+        ...(fault === 'overtake' && { burst: 'at-fault' }),
+        ...(timerMs !== undefined && { timerMs }),
+      }
+      return {
+        cell: {
+          site,
+          fault,
+          chain,
+          input,
+          ...(cause && { chain: beside(cause.chain, chain), after: [bareCell(cause)] }),
+        },
+        reason: exclusionOf(chain, before.process, profile),
+      }
+    })
+}
+
+/** Slow timers fire during an outage. And only they show the loss of what a process has kept in memory when an input was done. */
+function outlastsTimers(fault: SiteFault, at: StepSite): boolean {
+  return (
+    fault === 'outage' || fault === 'hang' || (fault === 'kill-after' && ['commit', 'response'].includes(kindOf(at)))
+  )
 }
 
 /** A kill after an event is done loses what is only in memory. A pause at a write lets a new owner handle the later events first. */
@@ -199,11 +228,6 @@ function gapCells(at: GapSite, profile: ApplicationProfile): readonly Candidate[
   return at.isOfConsumer ? only('outlast-session', outlastingSession(at, profile)) : []
 }
 
-/** Both chains count their triggers from the start of the run. */
-function beside(earlier: Chain, [first, ...rest]: Chain): Chain {
-  return [...earlier, { ...first!, follows: -1 }, ...rest]
-}
-
 function kindOf({ before: { step, name }, access }: GapSite): SiteTraits['kind'] {
   if (step !== 'effect') return step === 'send' ? 'send' : 'commit'
   return name === RESPOND ? 'response' : access === 'read' ? 'read' : 'write'
@@ -211,7 +235,8 @@ function kindOf({ before: { step, name }, access }: GapSite): SiteTraits['kind']
 
 /** How each fault is injected. A chain is undefined if the step lacks its trigger. */
 function chainsAt(at: StepSite, profile: ApplicationProfile): Partial<Record<SiteFault, Chain | undefined>> {
-  const { before, after, request, access } = at
+  const { before, after, request, access, first, atOnce } = at
+  const { instances } = profile.processes.find(({ name }) => name === before.process)!
   const on = (trigger: Trigger | undefined, strike: Strike): Chain | undefined => trigger && [{ trigger, strike }]
   const refuse =
     before.step === 'effect'
@@ -220,10 +245,7 @@ function chainsAt(at: StepSite, profile: ApplicationProfile): Partial<Record<Sit
   return {
     'kill-before': [{ trigger: before, client: 'asker', strike: kill }],
     'kill-after': after && [{ trigger: after, client: 'asker', strike: kill }],
-    'hold-and-kill': [
-      { trigger: before, strike: { kind: 'held-call', forMs: KILL_AFTER_MS + 1000 } },
-      { trigger: afterMs(KILL_AFTER_MS), client: at.instance, strike: kill },
-    ],
+    'hold-and-kill': heldAndKilled(before, [at.instance]),
     refuse,
     reorder: refuse,
     'lose-response': at.canBeLost
@@ -233,6 +255,8 @@ function chainsAt(at: StepSite, profile: ApplicationProfile): Partial<Record<Sit
     'slow-commit': on(access === 'commit' ? before : at.autocommit, { kind: 'slow-call', byMs: SLOW_COMMIT_MS }),
     'outlast-session': outlastingSession(at, profile),
     race: racing(at, profile),
+    stop: stoppedAt(atOnce ?? before),
+    ...(first && !at.cause && at.isOfConsumer && { overtake: heldAndKilled(first, instances) }),
   }
 }
 

@@ -2,6 +2,7 @@
 
 import { catalogue, type KindAt, type KindIn, kindsIn } from '../../../faults/catalogue.ts'
 import type { ComparedScope } from '../../../verdicts/judge/expectation.ts'
+import type { Bounds } from '../../../verdicts/report/bounds.ts'
 import type { Cell } from '../../../verdicts/sites/site-table.ts'
 import type { PlannedTopic } from '../../../workloads/workload.ts'
 import type { Step } from '../../faults/step.ts'
@@ -37,6 +38,8 @@ export interface ApplicationProfile extends PlannedApplication {
 
 export interface SiteSearch {
   readonly scope: ComparedScope
+  /** How far its cells go. Absent in the shards of earlier versions. */
+  readonly bounds?: Bounds
   /** The sites, in the order in which an input reaches them. */
   readonly sites: readonly string[]
   /** Seed 1 tries the first of these, and so on. Later seeds draw their faults. */
@@ -50,7 +53,15 @@ export interface PlannedCell extends Cell {
   /** How the input or the order of callbacks differs, if that is a part of the fault. */
   readonly input?: Pick<
     PlannedApplication,
-    'isFirstDeployment' | 'oddInput' | 'slowTable' | 'callbackOrder' | 'racing' | 'isBetweenEvents'
+    | 'isFirstDeployment'
+    | 'oddInput'
+    | 'slowTable'
+    | 'callbackOrder'
+    | 'racing'
+    | 'isBetweenEvents'
+    | 'burst'
+    | 'backlog'
+    | 'timerMs'
   >
   /** The cells whose faults come first in the chain, because only they show its site. Default: none. */
   readonly after?: readonly Cell[]

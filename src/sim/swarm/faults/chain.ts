@@ -24,6 +24,14 @@ export function numberChains(chains: readonly Chain[]): readonly Fault[] {
   return faults
 }
 
+/** Both chains count their triggers from the start of the run. */
+export function beside(earlier: Chain, [first, ...rest]: Chain): Chain {
+  const moved = rest.map((link) =>
+    (link.follows ?? -1) < 0 ? link : { ...link, follows: link.follows! + earlier.length },
+  )
+  return [...earlier, { ...first!, follows: -1 }, ...moved]
+}
+
 /** The chain, starting `ms` later. */
 export function delayedBy(ms: number, chain: Chain): Chain {
   const [first, ...rest] = chain

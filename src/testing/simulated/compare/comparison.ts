@@ -12,6 +12,7 @@ import type { TrailStep } from '../../../verdicts/diagnosis/evidence.ts'
 import { damageOf, damagesOf, type Writers } from '../../../verdicts/findings/damage.ts'
 import type { Difference } from '../../../verdicts/judge/difference.ts'
 import { type Comparison, compare } from '../../../verdicts/judge/differences.ts'
+import { withParkingTopics } from '../../../verdicts/judge/excuses.ts'
 import type { Expectation } from '../../../verdicts/judge/expectation.ts'
 import { covers, stillUnjudged } from '../../../verdicts/judge/unjudged.ts'
 import { type HealthyRun, isStream, type Place } from '../../../verdicts/outcome/outcome.ts'
@@ -108,6 +109,11 @@ export class RunComparison {
   /** Those of the last comparison. */
   get differences(): readonly Difference[] {
     return this.#latest?.comparison.differences ?? []
+  }
+
+  /** Whether samsa can make any number of different inputs. */
+  get isRepeatable(): boolean {
+    return (this.#options.feeder?.rounds ?? 0) > 1
   }
 
   /** The steps of the tested processes. */
@@ -292,7 +298,9 @@ export class RunComparison {
 
   /** A service may put an input back after a fault. What then becomes of it is compared, but nothing says what that record should be. */
   #judge(outcome: RunOutcome, baseline: Baseline): Comparison {
-    const { expectation, sharedTopics } = baseline
+    const { sharedTopics } = baseline
+    const hasOutage = this.#options.run.plan.faults.some(({ strike }) => strike.kind === 'outage')
+    const { expectation, warnings } = withParkingTopics(baseline.expectation, hasOutage ? outcome.places : [])
     const requeued = outcome.sharedTopics.filter((topic) => !sharedTopics.includes(topic))
     const places = outcome.places.filter(({ kind, name }) => kind !== 'topic' || !requeued.includes(name))
     const oddInput = this.#options.run.plan.application?.oddInput?.kind
@@ -310,7 +318,12 @@ export class RunComparison {
       ...comparison.unjudged,
       ...requeued.map((name) => ({ name, reason: 'the service writes to this input topic only after a fault' })),
     ]
-    return { ...comparison, differences, unjudged: stillUnjudged(unjudged, expectation.options) }
+    return {
+      ...comparison,
+      differences,
+      warnings: [...comparison.warnings, ...warnings],
+      unjudged: stillUnjudged(unjudged, expectation.options),
+    }
   }
 
   /** What is missing because inputs still wait is no loss, so an accepted loss does not cover it. */

@@ -12,16 +12,19 @@ import { writersIn } from '../../../verdicts/findings/damage.ts'
 import { type CompareOptions, isDeadLetters } from '../../../verdicts/judge/compare-options.ts'
 import { expectationOf } from '../../../verdicts/judge/expectation.ts'
 import { covers, stillUnjudged, type Unjudged } from '../../../verdicts/judge/unjudged.ts'
-import type { Place } from '../../../verdicts/outcome/outcome.ts'
+import type { Outcome, Place } from '../../../verdicts/outcome/outcome.ts'
 import { type StepHealth, stepHealthOf } from '../../../verdicts/sites/step-health.ts'
 import { ApplicationError, CAN_BE_SIMULATED } from '../application-error.ts'
 import type { Simulation } from '../definition.ts'
 import type { FeedOptions } from '../inputs/feeder.ts'
 import type { Baseline, Observed, RunComparison } from './comparison.ts'
+import { compareOptionsOf } from './search-limits.ts'
 
 export interface Learned {
   readonly baseline: Baseline
   readonly sites: Sites
+  /** The outcome of the run whose inputs came all at once, if that was healthy. */
+  readonly atOnce: Outcome | undefined
   /** How the serial runs were made. */
   readonly serial: RunManner
 }
@@ -52,9 +55,9 @@ export async function learn(
   profile: ApplicationProfile,
   run: RunUnjudged,
 ): Promise<Learned> {
-  const { compare, inputs = {} } = simulation
-  const options = typeof compare === 'object' ? compare : {}
-  const { base, first, serial, runs } = await healthyRuns(profile, Object.keys(inputs).length > 0, run)
+  const { inputs = {} } = simulation
+  const options = compareOptionsOf(simulation)
+  const { base, first, atOnce, serial, runs } = await healthyRuns(profile, Object.keys(inputs).length > 0, run)
   const { steps, requests } = base.comparison.sites()
   const health = healthOf(runs, simulation, options)
   const hasParked = ({ outcome }: Observed) =>
@@ -81,8 +84,10 @@ export async function learn(
   const { steps: serialSteps, gaps } = first.comparison.sites()
   const trail = first.comparison.steps()
   const ofSerial = new Map(serialSteps.map((step) => [step.site, step.first]))
+  const ofBatches = new Map(atOnce?.comparison.sites().steps.map((step) => [step.site, step.first]))
   return {
     serial,
+    atOnce: atOnce?.comparison.observed?.outcome,
     baseline: {
       expectation: { ...expectation, scope },
       commitsAll: runs.every(({ commitsAll }) => commitsAll),
@@ -93,18 +98,25 @@ export async function learn(
       sharedTopics: runs.flatMap(({ outcome }) => outcome.sharedTopics),
     },
     sites: {
-      steps: steps.map((step) => ({ ...step, first: ofSerial.get(step.site) ?? step.first })),
+      steps: steps.map((step) => ({
+        ...step,
+        first: ofSerial.get(step.site) ?? step.first,
+        atOnce: ofBatches.get(step.site),
+      })),
       gaps,
       requests,
       fedTopics: Object.keys(inputs).filter((name) => !name.includes(' ')),
       ignored: options.ignore ?? [],
+      outageMs: options.outageMs,
+      backlog: base.comparison.isRepeatable ? options.backlog : 0,
     },
   }
 }
 
 /** The cells are based on the run `base`. `runs` begins with two serial ones, of which the second lasts longer. */
 async function healthyRuns(profile: ApplicationProfile, isFed: boolean, run: RunUnjudged) {
-  const base = await run(healthyPlan('base', profile))
+  const hasBacklog = profile.backlog !== undefined
+  const base = await run(healthyPlan('base', profile), hasBacklog ? { feeding: { pace: 'at-once' } } : {})
   const refusal = base.result.violations.find(({ invariant }) => invariant === CAN_BE_SIMULATED)
   if (refusal !== undefined) throw new ApplicationError(refusal.message)
   const feeding = { pace: 'serial', tailMs: profile.busyMs } as const
@@ -116,17 +128,20 @@ async function healthyRuns(profile: ApplicationProfile, isFed: boolean, run: Run
     first = await run(healthyPlan('serial', profile), { feeding })
   }
   const longer = busyFor(profile, Math.max(DELAY_MS, profile.busyMs))
-  const later = { ...feeding, delayMs: DELAY_MS, tailMs: longer.busyMs - DELAY_MS }
-  const runs = [observedIn(first), observedIn(await run(healthyPlan('later', longer), { feeding: later, alone }))]
-  // The order of a user's own input varies only with the cluster.
-  const order = await run(healthyPlan(isFed ? 'reversed' : 'spread', profile), {
-    feeding: { ...feeding, isReversed: true },
-    alone,
-  })
-  if (isHealthy(order)) runs.push({ ...observedIn(order), variation: 'order' })
-  const atOnce = isFed ? [await run(healthyPlan('batches', profile), { feeding: { pace: 'at-once' }, alone })] : []
-  for (const each of [base, ...atOnce].filter(isHealthy)) runs.push({ ...observedIn(each), variation: 'batches' })
-  return { base, first, serial: { feeding, alone }, runs }
+  const later = { ...feeding, delayMs: DELAY_MS + (profile.timerMs ?? 0), tailMs: longer.busyMs - DELAY_MS }
+  // Runs with a backlog are costly, so one of them varies both the time and the order.
+  const second = await run(healthyPlan('later', longer), { feeding: { ...later, isReversed: hasBacklog }, alone })
+  const runs = [observedIn(first), observedIn(second)]
+  if (!hasBacklog) {
+    // The order of a user's own input varies only with the cluster.
+    const plan = healthyPlan(isFed ? 'reversed' : 'spread', profile)
+    const order = await run(plan, { feeding: { ...feeding, isReversed: true }, alone })
+    if (isHealthy(order)) runs.push({ ...observedIn(order), variation: 'order' })
+  }
+  const batches =
+    isFed && !hasBacklog ? [await run(healthyPlan('batches', profile), { feeding: { pace: 'at-once' }, alone })] : []
+  for (const each of [base, ...batches].filter(isHealthy)) runs.push({ ...observedIn(each), variation: 'batches' })
+  return { base, first, atOnce: (hasBacklog ? [base] : batches).find(isHealthy), serial: { feeding, alone }, runs }
 }
 
 function isHealthy({ result, comparison: { observed } }: UnjudgedRun): boolean {

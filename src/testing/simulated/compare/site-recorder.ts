@@ -163,6 +163,7 @@ export class SiteRecorder {
         return {
           site: `${siteOf(first)}${passes === 1 ? '' : ` (${pass + 1} of ${passes})`}`,
           instance: all[at]!.instance,
+          target,
           before: triggerOf(all[at]!),
           first: this.#countedFromInput(all[pass]!),
           after: after && triggerOf(after),

@@ -3,40 +3,55 @@
  * handling of errors are run once beforehand, and each new write in them gets cells with both faults.
  */
 
+import { OUTAGE_ATTEMPTS_MAX } from '../../../sim/faults/outages.ts'
 import { acceptingIds } from '../../../sim/report/application-failure.ts'
 import { cellPlan } from '../../../sim/swarm/application/application-plan.ts'
 import { cellsOf, type StepSite } from '../../../sim/swarm/application/cells.ts'
 import type { ApplicationProfile, PlannedCell, SiteSearch } from '../../../sim/swarm/application/profile.ts'
 import { leadsToId, namesCell } from '../../../verdicts/findings/finding-id.ts'
+import { stillUnjudged } from '../../../verdicts/judge/unjudged.ts'
+import { type SiteFault, stepOfSite } from '../../../verdicts/sites/site-table.ts'
 import type { Learned, RunUnjudged } from './healthy-runs.ts'
+import type { RunLengths } from './late-effects.ts'
 
 export interface SearchOptions extends Pick<ApplicationProfile, 'accepted'> {
   /** Only the cells of these ids are needed. Default: all. */
   readonly only?: readonly string[] | undefined
 }
 
+const CAUSES: readonly SiteFault[] = ['refuse', 'twice', 'undecodable', 'outage']
+
 export async function searchOf(
-  { sites, baseline }: Learned,
-  profile: ApplicationProfile,
+  { sites: usual, baseline }: Learned,
+  { profile, slow, outageMs, watchedMs, unjudged }: RunLengths,
   run: RunUnjudged,
   only?: SearchOptions['only'],
 ): Promise<SiteSearch> {
+  const known = new Set(usual.steps.map(({ site }) => stepOfSite(site)))
+  const ofTimers = slow?.learned.sites.steps.flatMap((step) =>
+    known.has(stepOfSite(step.site)) ? [] : { ...step, timerMs: slow.timerMs },
+  )
+  const sites = { ...usual, steps: [...usual.steps, ...(ofTimers ?? [])], outageMs, timerMs: slow?.timerMs }
   const isWork = ({ before: { step } }: StepSite) => step === 'effect' || step === 'send'
   const causes = cellsOf({ ...sites, steps: sites.steps.filter(isWork), requests: [] }, profile).cells.filter(
-    ({ fault }) => fault === 'refuse' || fault === 'twice' || fault === 'undecodable',
+    ({ fault }) => CAUSES.includes(fault),
   )
   const late = new Map<string, StepSite>()
   for (const cause of only === undefined ? causes : neededFor(only, causes, cellsOf(sites, profile).cells)) {
     const plan = cellPlan(cause, 1, profile)
     const { result, comparison } = await run(plan)
     if (result.violations.some((violation) => acceptingIds(violation, plan).length === 0)) continue
-    const found = new Set(comparison.newWrites(baseline).map(({ site }) => site))
+    const healthy = cause.input?.timerMs === undefined ? baseline : slow!.learned.baseline
+    const found = new Set(comparison.newWrites(healthy).map(({ site }) => site))
     for (const step of comparison.sites(0).steps) {
       if (found.has(step.site) && !late.has(step.site)) late.set(step.site, { ...step, cause })
     }
   }
+  const { scope, options } = (slow?.learned.baseline ?? baseline).expectation
+  const open = [...(baseline.expectation.scope.unjudged ?? []), ...(scope.unjudged ?? []), ...unjudged]
   return {
-    scope: baseline.expectation.scope,
+    scope: { ...scope, unjudged: stillUnjudged(open, options) },
+    bounds: { outageMs, attempts: OUTAGE_ATTEMPTS_MAX, backlogRecords: sites.backlog, watchedMs },
     ...cellsOf({ ...sites, steps: [...sites.steps, ...late.values()] }, profile),
   }
 }

@@ -55,6 +55,7 @@ const ENTITY_MS = { first: 180_000, later: 1000 }
 const FETCH_OVER_MS = 6000
 /** Faults may keep the inputs from being sent until they are healed. */
 const FEEDING_MS_MAX = 600_000
+const BACKLOG_MS = { eachInput: 20_000, stuck: 120_000, poll: 2000 }
 
 export class Feeder {
   readonly inputs: readonly Input[]
@@ -81,7 +82,7 @@ export class Feeder {
   #producer!: ProcessContext['producer']
 
   constructor(samples: readonly Sample[], options: FeedOptions, around: Surroundings) {
-    this.inputs = inputsOf(samples)
+    this.inputs = inputsOf(samples, around.backlog)
     this.rounds = this.inputs.at(-1)!.round + 1
     this.#slowRow = this.inputs.findLast(
       ({ to, round, isRepeated }) =>
@@ -114,6 +115,7 @@ export class Feeder {
     await (pace === undefined ? this.#feedRounds() : this.#feedEach(isReversed ? reversed(inputs) : inputs))
     if (inputs.some(({ awaits, to }) => awaits !== undefined || isTable(to)))
       await until(() => this.#sent.size === inputs.length, FEEDING_MS_MAX)
+    if (around.backlog !== undefined) await this.#awaitBacklog()
     if (tailMs !== undefined) await sleep(tailMs)
     this.hasFed = true
   }
@@ -149,6 +151,14 @@ export class Feeder {
       await wait(() => around.quietMs >= SERIAL.pauseMs, Math.min(commitMs, SERIAL.pauseWithinMs))
       if (beforeGaps.includes(input)) this.gaps.push({ fromUs, toUs: around.nowUs })
     }
+  }
+
+  /** The time that a run usually allows is that for a few inputs. */
+  async #awaitBacklog(): Promise<void> {
+    const { inputs, around } = this
+    const isDone = () =>
+      around.isIdle && (around.quietMs >= BACKLOG_MS.stuck || inputs.every((input) => this.#isHandled(input)))
+    await until(isDone, inputs.length * BACKLOG_MS.eachInput, BACKLOG_MS.poll)
   }
 
   /** Sends the input as soon as it may. Those that it follows have been started. */
@@ -212,8 +222,9 @@ export function feedingOf({
   slowTable,
   racing,
   isBetweenEvents = false,
+  burst,
 }: Partial<PlannedApplication> = {}): FeedOptions {
-  const pace = racing !== undefined || isBetweenEvents ? 'serial' : undefined
+  const pace = racing !== undefined || isBetweenEvents || burst === 'at-fault' ? 'serial' : burst && 'at-once'
   return {
     isImmediate: isFirstDeployment,
     oddInput,

@@ -31,11 +31,11 @@ const ROUNDS_MIN = 2
 /** Far above every `{n}`. */
 const FIRST_ENTITY = 2_001_000
 const FIRST_ID = 3_001_000
-/** Each entity and renamed id of the samples has this many numbers, of which each round takes one. */
+/** Each entity and renamed id of the samples has at least this many numbers, of which each round takes one. */
 const NUMBERS_EACH = 10
 
-/** In the serial order: round by round, and line by line. */
-export function inputsOf(samples: readonly Sample[]): readonly Input[] {
+/** In the serial order: round by round, and line by line. There are at least `countMin`, if the lines can be repeated. */
+export function inputsOf(samples: readonly Sample[], countMin = INPUTS_MIN): readonly Input[] {
   const lines = samples.flatMap(({ to, lines, encode }) =>
     lines.map((line) => {
       const text = line.template + (typeof to === 'string' || isTable(to) ? '' : to.path)
@@ -44,7 +44,8 @@ export function inputsOf(samples: readonly Sample[]): readonly Input[] {
     }),
   )
   const repeated = lines.filter(({ isRepeated }) => isRepeated).length
-  const rounds = repeated === 0 ? 1 : Math.max(ROUNDS_MIN, Math.ceil(INPUTS_MIN / repeated))
+  const rounds = repeated === 0 ? 1 : Math.max(ROUNDS_MIN, Math.ceil(countMin / repeated))
+  const numbersEach = Math.max(NUMBERS_EACH, rounds)
   const inputs: Input[] = []
   const lastOfLane = new Map<string | undefined, Input>()
   for (let round = 0; round < rounds; round++) {
@@ -53,8 +54,8 @@ export function inputsOf(samples: readonly Sample[]): readonly Input[] {
     for (const [line, { to, sample, encode, isRepeated, entityIndex }] of lines.entries()) {
       if (round > 0 && !isRepeated) continue
       const n = FIRST_NUMBER + round * lines.length + line
-      const entity = FIRST_ENTITY + NUMBERS_EACH * (entityIndex ?? 0) + round
-      const ids = new Map(sample.ids?.map((index) => [index, FIRST_ID + NUMBERS_EACH * index + round]))
+      const entity = FIRST_ENTITY + numbersEach * (entityIndex ?? 0) + round
+      const ids = new Map(sample.ids?.map((index) => [index, FIRST_ID + numbersEach * index + round]))
       const filled = filledIn(sample, n, undefined, { entity, ids })
       const { key = null, value, headers = [] } = { ...filled.record, ...encode?.(sample, filled) }
       const lastEvent = lastEvents.get(entityIndex)

@@ -55,6 +55,16 @@ export class Surroundings {
     return (this.#run.nowUs() - this.#application.activity.lastUs) / 1000
   }
 
+  /** Whether the service has paused for longer than it does during its work. One that never pauses always counts as idle. */
+  get isIdle(): boolean {
+    return this.quietMs >= (this.#run.plan.application?.quietMs ?? 0)
+  }
+
+  /** How many inputs the run needs, if more than usual. */
+  get backlog(): number | undefined {
+    return this.#run.plan.application?.backlog
+  }
+
   get hasFaults(): boolean {
     return this.#run.plan.faults.length > 0
   }
@@ -91,9 +101,10 @@ export class Surroundings {
     this.#application.comparison?.begin()
   }
 
-  /** Offers a step to the faults. With serial inputs, they count from the first, because a second instance adds steps to the start. */
+  /** Offers a step to the faults. With a pace, they count from the first input, because a second instance adds steps to the start. */
   offer(step: Step): CallVerdict | undefined {
-    if (this.#racing === undefined && !this.#run.plan.application?.isBetweenEvents) return this.#run.onStep(step)
+    const { isBetweenEvents, burst } = this.#run.plan.application ?? {}
+    if (this.#racing === undefined && !isBetweenEvents && burst === undefined) return this.#run.onStep(step)
     const verdict = this.#hasBegun ? this.#run.onStep(step) : undefined
     this.hasFaultBegun ||= verdict !== undefined
     return verdict

@@ -20,8 +20,9 @@ export class Activity {
   longestGapUs = 0
   /** When a group last committed a higher offset than before. */
   advancedUs = 0
+  /** When a process last restarted, or 0. */
+  restartedUs = 0
   readonly #nowUs: () => number
-  #lastDeathUs: number | undefined
   /** The JoinGroup requests without a response, and the time by which each has timed out. */
   readonly #joins = new Map<object, number>()
   /** The highest offsets so far, by group, topic and partition. */
@@ -33,7 +34,7 @@ export class Activity {
 
   /** A member that has died still owns its partitions until its session expires. Only then does another repeat its work. */
   idleAtUs(quietMs: number): number {
-    const expiryUs = this.#lastDeathUs === undefined ? 0 : this.#lastDeathUs + this.sessionMs * 1000
+    const expiryUs = this.restartedUs === 0 ? 0 : this.restartedUs + this.sessionMs * 1000
     return Math.max(Math.max(this.lastUs, expiryUs) + quietMs * 1000, ...this.#joins.values())
   }
 
@@ -53,7 +54,7 @@ export class Activity {
   }
 
   noteRestart(): void {
-    this.#lastDeathUs = this.#nowUs()
+    this.restartedUs = this.#nowUs()
     this.note()
   }
 

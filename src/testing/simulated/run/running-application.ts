@@ -166,25 +166,7 @@ export class RunningApplication implements RunningProgram {
     })
     this.invariants = (simulation.invariants ?? []).map((own) => adaptInvariant(own, definition.sandbox, code, caveat))
     for (const { name } of this.invariants) run.covered(applicationCounter('invariant', name))
-    this.progress = {
-      get idleAtUs() {
-        return activity.idleAtUs(run.plan.application?.quietMs ?? 0)
-      },
-      awaitsInput: () => this.feeder?.hasFed === false,
-      get sessionMs() {
-        return activity.sessionMs
-      },
-      get settleMs() {
-        const transactionMs = Math.max(activity.transactionMs, ...databases.map((each) => each.transactionMs))
-        return simulation.settleMs ?? SETTLE_MS + activity.sessionMs + activity.rebalanceMs + transactionMs
-      },
-      get advancedUs() {
-        return activity.advancedUs
-      },
-      recordState: () => this.#journal?.addState(this.#positions?.describe() ?? []),
-      prepare: (client) => this.#commitFirstOffsets(client),
-      unmetGoal: (waitedUs) => this.#unmetGoal(waitedUs),
-    }
+    this.progress = this.#newProgress()
   }
 
   /** One clause for each check that could not read a database when it was last evaluated. */
@@ -271,6 +253,35 @@ export class RunningApplication implements RunningProgram {
       ...hosts.map((host) => `the handler for ${host} has answered no call`),
       ...this.records.emptyTopics.map((topic) => `the topic ${topic}, which a check reads, has stayed empty`),
     ]
+  }
+
+  #newProgress(): Progress {
+    const { activity } = this
+    const { quietMs = 0 } = this.#run.plan.application ?? {}
+    const { simulation } = this.#definition
+    const databases = this.#databases
+    return {
+      get idleAtUs() {
+        return activity.idleAtUs(quietMs)
+      },
+      awaitsInput: () => this.feeder?.hasFed === false,
+      get sessionMs() {
+        return activity.sessionMs
+      },
+      get settleMs() {
+        const transactionMs = Math.max(activity.transactionMs, ...databases.map((each) => each.transactionMs))
+        return simulation.settleMs ?? SETTLE_MS + activity.sessionMs + activity.rebalanceMs + transactionMs
+      },
+      get advancedUs() {
+        return activity.advancedUs
+      },
+      get restartedUs() {
+        return activity.restartedUs
+      },
+      recordState: () => this.#journal?.addState(this.#positions?.describe() ?? []),
+      prepare: (client) => this.#commitFirstOffsets(client),
+      unmetGoal: (waitedUs) => this.#unmetGoal(waitedUs),
+    }
   }
 
   #newComparison({ definition, databases, baseline }: ApplicationParts): RunComparison | undefined {

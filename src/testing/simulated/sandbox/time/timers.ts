@@ -23,6 +23,23 @@ const numbered = new WeakMap<Sandbox, { readonly byNumber: Map<number, Timeout>;
 /** The interval whose callback is running in a process. */
 const runningIntervals = new WeakMap<Sandbox, Timeout>()
 
+/** A timer that does not fire within a usual run. */
+export interface SlowTimer {
+  readonly ms: number
+  readonly repeats: boolean
+}
+
+const SLOW_US = 120_000_000
+const slowTimers = new WeakMap<Sandbox, Map<Timeout, SlowTimer>>()
+/** A timer with such a callback only keeps its process alive. */
+const EMPTY_FUNCTION = /^(async)?(function[\w$]*\(\)\{\}|\(\)=>(\{\}|undefined|null|void0|0))$/
+const idleCallbacks = new WeakSet<() => void>()
+
+/** Those that are pending. */
+export function slowTimersOf(sandbox: Sandbox): readonly SlowTimer[] {
+  return [...(slowTimers.get(sandbox)?.values() ?? [])]
+}
+
 /** What `setTimeout` and `setInterval` return. */
 export class Timeout {
   readonly #sandbox: Sandbox
@@ -47,6 +64,10 @@ export class Timeout {
     if (this.#callback === undefined) return this
     this.#timer?.cancel()
     this.#timer = this.#sandbox.clock.setTimer(this.#delayUs, () => this.#fire())
+    if (this.#delayUs >= SLOW_US && !idleCallbacks.has(this.#callback)) {
+      const pending = slowTimers.get(this.#sandbox) ?? new Map<Timeout, SlowTimer>()
+      slowTimers.set(this.#sandbox, pending.set(this, { ms: this.#delayUs / 1000, repeats: this.#repeats }))
+    }
     // Node keeps timers of one delay in a list, and appends an interval to it only after its callback.
     const interval = runningIntervals.get(this.#sandbox)
     if (interval !== undefined && interval !== this && interval.#delayUs === this.#delayUs) interval.refresh()
@@ -92,6 +113,7 @@ export class Timeout {
 
   #end(): this {
     this.#timer = undefined
+    if (this.#delayUs >= SLOW_US) slowTimers.get(this.#sandbox)?.delete(this)
     if (this.#number !== undefined) numbered.get(this.#sandbox)?.byNumber.delete(this.#number)
     return this.#hold(this.#hasRef)
   }
@@ -111,7 +133,10 @@ export function installTimers(): void {
     for (const name of ['setTimeout', 'setInterval']) {
       replace(owner, name, ({ sandbox, original }, callback: AnyFunction, ms?: unknown, ...args: unknown[]) => {
         if (typeof callback !== 'function') return original(callback)
-        return new Timeout(sandbox, delayUsOf(ms), withArguments(callback, args), name === 'setInterval')
+        const delayUs = delayUsOf(ms)
+        const fire = withArguments(callback, args)
+        if (delayUs >= SLOW_US && EMPTY_FUNCTION.test(String(callback).replace(/\s/g, ''))) idleCallbacks.add(fire)
+        return new Timeout(sandbox, delayUs, fire, name === 'setInterval')
       })
     }
     replace(owner, 'setImmediate', ({ sandbox, original }, callback: AnyFunction, ...args: unknown[]) => {

@@ -1,0 +1,39 @@
+/** The faults that outlast a service's patience. Their runs are long, so only some sites get them. */
+
+import { type SiteFault, stepOfSite } from '../../../verdicts/sites/site-table.ts'
+import { planLimits } from '../../checks/limits.ts'
+import { afterMs, type Chain } from '../faults/chain.ts'
+import { kill } from './busy-cells.ts'
+import type { Sites, StepSite } from './cells.ts'
+
+/** For the sites that do not stand for their dependency. */
+const SHORT_MS = 120_000
+
+/**
+ * An outage fails all passes through a site, so the first one gets it. A hang ends with a kill, because a client may still hold what
+ * its caller has given up.
+ */
+export function outageChains(at: StepSite, { steps, outageMs }: Sites): Partial<Record<SiteFault, Chain>> {
+  const { before: trigger, target, instance: client } = at
+  const topics = trigger.step === 'send' ? target?.split(' and ') : []
+  const first = steps.find(({ site }) => stepOfSite(site) === stepOfSite(at.site))
+  if (outageMs === 0 || topics === undefined || at !== first) return {}
+  const strike = { kind: 'outage', forMs: outageMs, ...(topics.length > 0 && { topics }) } as const
+  if (!standsForDependency(at, steps))
+    return { outage: [{ trigger, strike: { ...strike, forMs: Math.min(outageMs, SHORT_MS) } }] }
+  const hangMs = Math.min(outageMs, planLimits.timeMs)
+  const hang: Chain = [
+    { trigger, strike: { ...strike, forMs: hangMs + 1000, isSilent: true } },
+    { trigger: afterMs(hangMs), client, strike: kill },
+  ]
+  return { outage: [{ trigger, strike }], hang }
+}
+
+/** The statements of a process share the timeouts of its pool, so one of them stands for a database: a write, if there is one. */
+function standsForDependency(at: StepSite, steps: readonly StepSite[]): boolean {
+  if (at.cause !== undefined) return false
+  if (at.access === undefined) return true
+  const poolOf = ({ before: { process, name } }: StepSite) => `${process} ${name?.split(' ', 1)}`
+  const statements = steps.filter((step) => step.access !== undefined && !step.cause && poolOf(step) === poolOf(at))
+  return at === (statements.find(({ access }) => access !== 'read') ?? statements[0])
+}

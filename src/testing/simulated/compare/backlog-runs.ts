@@ -1,0 +1,46 @@
+/** Decides whether the healthy runs with a backlog can judge its cells. They are costly, so they are made only for those cells. */
+
+import type { PlannedApplication } from '../../../sim/plan/plan.ts'
+import { compare } from '../../../verdicts/judge/differences.ts'
+import type { Expectation } from '../../../verdicts/judge/expectation.ts'
+import { ApplicationError } from '../application-error.ts'
+import type { Baseline } from './comparison.ts'
+import type { Learned } from './healthy-runs.ts'
+
+/** Runs are at least this long if some effects come late. */
+const LAGGING_MS = 130_000
+/** The lines of a sample that are sent only once count for more in a short run. */
+const SHARE_KEPT = 0.9
+
+/** Returns the baseline, or why the cells are excluded. `usual` comes from runs with few inputs. */
+export async function backlogBaseline(
+  { busyMs, quietMs, timerMs = 0 }: PlannedApplication,
+  usual: Baseline,
+  learning: Promise<Learned>,
+): Promise<Baseline | string> {
+  const learned = await learning.catch((error: unknown) => {
+    if (error instanceof ApplicationError) return error.message.replace(/^NOT TESTED: /, '')
+    throw error
+  })
+  if (typeof learned === 'string') return `with that many inputs, ${learned}`
+  const { baseline, atOnce } = learned
+  const { expectation } = baseline
+  const short = [...usual.expectation.places.keys()].find(
+    (label) => !(shareOf(label, expectation) >= SHARE_KEPT * shareOf(label, usual.expectation)),
+  )
+  if (short !== undefined)
+    return `with that many inputs, the healthy runs do not agree on ${short}, or end before it is complete`
+  // Only a service that falls idle shows when it has finished.
+  const mayLag = quietMs === 0 || busyMs + timerMs >= LAGGING_MS
+  if (mayLag && atOnce !== undefined && compare(expectation, atOnce).differences.some(({ kind }) => kind === 'lost'))
+    return 'the service works in the background, and has not finished a backlog when a healthy run ends'
+  // The usual runs report what they cannot judge.
+  return { ...baseline, expectation: { ...expectation, scope: usual.expectation.scope } }
+}
+
+/** The share of the inputs that the place mentions. NaN if it is not compared. */
+function shareOf(label: string, { places, inputs }: Expectation): number {
+  const groups = places.get(label)?.groups
+  if (groups === undefined) return Number.NaN
+  return new Set([...groups.values()].flatMap((group) => group.inputs)).size / Math.max(1, inputs.size)
+}

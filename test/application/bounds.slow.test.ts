@@ -1,0 +1,122 @@
+/** Faults that last, and services that are busy. Each wrong service passes the short fault that is most like its own. */
+
+import { describe, expect, test } from 'vitest'
+import { right, searched } from './cell-search.ts'
+
+const CHARGE = 'billing: POST bank.example/charges'
+const SEND = 'billing: send to invoices'
+const LOST_INVOICE = 'LOST: the topic invoices'
+const short = { compare: '{ outageMs: 200_000, backlog: 80 }' }
+
+const helpers = `const sleep = (ms) => new Promise((done) => setTimeout(done, ms))
+const tries = async (count, work) => {
+  for (let left = count; left > 0; left--) if (await work().then(() => true, () => sleep(1000))) return true
+}
+const commit = ({ topic, partition }, offset) => consumer.commitOffsets([{ topic, partition, offset: String(Number(offset) + 1) }])
+`
+/** Its session outlasts its waits. Otherwise its commit would be refused, and the input would come again. */
+const patient = right.replace('sessionTimeout: 6000', 'sessionTimeout: 45_000')
+const running = (options: string) => helpers + patient.replace('{ eachMessage: bill }', options)
+
+describe('an outage', { timeout: 120_000 }, () => {
+  test('outlasts a number of attempts', async () => {
+    const tryCell = await searched(running('{ eachMessage: (payload) => tries(30, () => bill(payload)) }'), short)
+    expect(await tryCell(`${CHARGE}, refuse`)).toBe('passed')
+    expect(await tryCell(`${CHARGE}, outage`)).toMatch(/^LOST/)
+    expect(tryCell.search.bounds).toEqual({ outageMs: 200_000, attempts: 1000, backlogRecords: 80, watchedMs: 360_000 })
+  })
+
+  test('outlasts a timeout whose result is ignored', async () => {
+    const tryCell = await searched(
+      helpers + patient.replace(/await (producer.send.*)/, 'await Promise.race([$1, sleep(20_000)])'),
+      short,
+    )
+    expect(await tryCell(`${SEND}, hold-and-kill`)).toBe('passed')
+    expect(await tryCell(`${SEND}, hang`)).toBe(LOST_INVOICE)
+  })
+
+  test('is survived by a service whose backoff has no cap', async () => {
+    const handler =
+      'async (payload) => { for (let ms = 1000; !(await tries(1, () => bill(payload))); ms *= 2) await sleep(ms) }'
+    const tryCell = await searched(running(`{ eachMessage: ${handler} }`), short)
+    expect(await tryCell(`${CHARGE}, outage`)).toBe('passed')
+  })
+
+  test('may send inputs to a topic of dead letters that is not declared, and the faults of that send are tried', async () => {
+    const park = "producer.send({ topic: 'orders.dlq', messages: [{ value: payload.message.value }] })"
+    const handler = `async (payload) => (await tries(5, () => bill(payload))) || ${park}.catch(() => {})`
+    const tryCell = await searched(running(`{ eachMessage: ${handler} }`), short)
+    expect(await tryCell(`${CHARGE}, outage`)).toBe('passed')
+    expect(await tryCell('billing: send to orders.dlq, refuse')).toMatch(/^LOST/)
+  })
+})
+
+describe('a busy service', { timeout: 120_000 }, () => {
+  test('that is right passes each of these cells', async () => {
+    const tryCell = await searched(right, short)
+    const cells = tryCell.cells.filter((cell) => /, (outage|hang|stop|overtake|backlog)$/.test(cell))
+    expect(cells).toHaveLength(11)
+    for (const cell of cells) expect([cell, await tryCell(cell)]).toEqual([cell, 'passed'])
+  })
+
+  test('loses a batch that it commits after the first chunk', async () => {
+    const eachBatch = `async ({ batch }) => {
+      for (const [at, message] of batch.messages.entries()) {
+        await bill({ message })
+        if (at % 20 === 19 || at === batch.messages.length - 1) await commit(batch, batch.lastOffset())
+      }
+    }`
+    const tryCell = await searched(running(`{ autoCommit: false, eachBatch: ${eachBatch} }`), short)
+    expect(await tryCell('billing: commit offsets, kill-after')).toBe('passed')
+    expect(await tryCell('input: orders, backlog')).toMatch(/^LOST/)
+  })
+
+  test('loses a slow input if its workers commit the highest finished offset', async () => {
+    const work = 'bill(payload).then(() => commit(payload, payload.message.offset)).catch(() => process.exit(1))'
+    const tryCell = await searched(
+      running(`{ autoCommit: false, eachMessage: async (payload) => void ${work} }`),
+      short,
+    )
+    expect(await tryCell(`${CHARGE}, overtake`)).toMatch(/^LOST/)
+  })
+
+  test('loses the rest of a batch that is resolved at SIGTERM', async () => {
+    const eachBatch =
+      'async ({ batch, isRunning }) => { for (const message of batch.messages) if (isRunning()) await bill({ message }) }'
+    const stop = "process.on('SIGTERM', () => consumer.disconnect().then(() => process.exit(0)))\n"
+    const tryCell = await searched(stop + running(`{ eachBatch: ${eachBatch} }`), short)
+    expect(await tryCell(`${CHARGE}, kill-after`)).toBe('passed')
+    expect(await tryCell(`${CHARGE}, stop`)).toMatch(/^LOST/)
+  })
+
+  test('is given the time that its backlog needs', async () => {
+    const slow = 'async (payload) => { await sleep(4000); await bill(payload) }'
+    const tryCell = await searched(running(`{ eachMessage: ${slow} }`), short)
+    expect(await tryCell('input: orders, backlog')).toMatch(/^(passed|excluded)$/)
+  })
+
+  test('gets neither an outage nor a backlog if their bounds are 0', async () => {
+    const { cells } = await searched(right, { compare: '{ outageMs: 0, backlog: 0 }' })
+    expect(cells.filter((cell) => /outage|hang|backlog|orders, stop/.test(cell))).toEqual([])
+  })
+})
+
+describe('a slow timer', { timeout: 120_000 }, () => {
+  const buffering = (ms: number) =>
+    `const buffer = []\nsetInterval(() => buffer.splice(0).forEach((record) => producer.send(record)), ${ms})\n${right.replace('await producer.send(', 'buffer.push(')}`
+
+  test('is waited for', async () => {
+    const tryCell = await searched(buffering(480_000), short)
+    expect(await tryCell('billing: commit offsets, kill-after')).toBe(LOST_INVOICE)
+    expect(await tryCell(`${CHARGE}, refuse`)).toBe('passed')
+    expect(tryCell.search.bounds!.watchedMs).toBe(600_000)
+  })
+
+  test('is unjudged beyond its bound, unless it only keeps the process alive', async () => {
+    const unjudgedIn = async (service: string) => (await searched(service, short)).search.scope.unjudged
+    expect(await unjudgedIn(buffering(2 * 86_400_000))).toMatchObject([
+      { name: 'late effects', reason: 'a timer fires only every 48 h' },
+    ])
+    expect(await unjudgedIn(`setInterval(() => {}, 2 ** 30)\n${right}`)).toEqual([])
+  })
+})
