@@ -41,6 +41,7 @@ test('a sample that changes nothing as a record goes to the route, and an error 
     },
   )
   expect(await init('a.jsonl')).toEqual({
+    size: expect.anything(),
     findings: expect.arrayContaining([
       'a.jsonl goes to POST service/graphql, because it changes something only there.',
     ]),
@@ -66,6 +67,7 @@ test('a sample that fits two topics is not placed, and an export goes to the top
   await expect(init('a.jsonl')).rejects.toThrow(/cannot tell.*\n.*paid=a.jsonl.*\n.*sent=a.jsonl/)
   await expect(init('payd=a.jsonl')).rejects.toThrow('no program reads payd')
   expect(await init('b.json')).toEqual({
+    size: expect.anything(),
     findings: expect.arrayContaining(['b.json goes to paid, sent.', expect.stringContaining('the key o-17')]),
   })
   expect(readFileSync('a.sim.mjs', 'utf8')).toContain("samples: { format: 'auto', renameIds: true }")
@@ -104,6 +106,7 @@ test('a relay gets rows after its own script has made the table, and programs th
     /^purge.js.*like a job/,
   ]
   expect(await init('a.jsonl')).toEqual({
+    size: expect.anything(),
     findings: expect.arrayContaining(lines.map((line) => expect.stringMatching(line))),
   })
 }, 120_000)

@@ -44,3 +44,14 @@ test('a secret that is not where the file says is refused, and its reference is 
   expect(stderr).toContain('the secret db was not found')
   expect(stderr).not.toContain('Zq8')
 })
+
+test('init does not succeed with a file that chaos would refuse, and names the line to edit', async () => {
+  const root = projectWith({
+    'billing.py': "from kafka import KafkaConsumer\nfor record in KafkaConsumer('orders'): pass",
+    'orders.json': '{"done": true}',
+  })
+  const file = join(root, 'test.yaml')
+  const { code, stderr } = await run('init', root, '--out', file, '--sample', join(root, 'orders.json'))
+  expect(stderr).toMatch(/gives no verdict yet: .*test\.yaml, line \d+\./s)
+  expect(code).toBe(64)
+})

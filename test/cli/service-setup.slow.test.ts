@@ -105,3 +105,13 @@ test("a service's command gets its variables with the real addresses, and its fa
   expect(stdout).toContain(url)
   expect(code).toBe(1)
 })
+
+test("a command reaches the database at a service's fixed port too", async () => {
+  const fixed = await freePort()
+  const script = `const client = new (require(${packageAt('pg')}).Client)('postgres://postgres@127.0.0.1:${fixed}/postgres')
+    client.connect().then(() => client.query('CREATE TABLE migrated ()')).then(() => client.end())`
+  const { edit, attempt } = project({ 'migrate.cjs': script })
+  edit('test.yaml', (text) => `setup: "'${process.execPath}' migrate.cjs"\n${text.replace('{ db:', `{ ${fixed}:`)}`)
+  expect((await attempt()).stdout).toContain('Next: set SHOP_REGION')
+  expect(await execute(url, 'SELECT FROM migrated')).toEqual([])
+})

@@ -47,8 +47,8 @@ export async function testOfFile(path: string, chaos: Command): Promise<ServiceT
       ([, flag, word]) => flag ?? word!,
     )
     const ofSample = given.options.sample?.some((file) => error.message.includes(file)) ? ['sample'] : []
-    const places = [...named, ...ofSample].flatMap((field) =>
-      OF_ONE_SERVICE.includes(field) ? given.placeOf!('services') : given.placeOf!(field),
+    const places = [...named, ...ofSample].flatMap((field, at) =>
+      at === 0 && OF_ONE_SERVICE.includes(field) ? given.placeOf!('services') : given.placeOf!(field),
     )
     const place = places.find((each) => each !== path) ?? path
     throw wrongUsage(`${error.message}\n${printable(`The options are fields of ${place}.`)}`)

@@ -46,8 +46,14 @@ const NO_PACKAGE =
   /No module named |Unable to access jarfile|Could not find or load main class|Cannot find (module|package) |can't open file /
 const NO_TABLE =
   /(relation|table|column|type|schema) ["'`].{1,200} (does not|doesn't) exist|no such table|Schema.validation: missing (table|column)/i
-const NO_ROW =
-  /violates foreign key|foreign key constraint (fails|failed|violated)|no rows in result set|record not found|NoResultFound|\.DoesNotExist|EntityNotFound|EmptyResultDataAccess/i
+const NO_ROW = /violates foreign key|foreign key constraint (fails|failed|violated)/i
+/** A service that looks for a repeat logs these too. */
+const NOT_FOUND =
+  /no rows in result set|record not found|NoResultFound|\.DoesNotExist|EntityNotFound|EmptyResultDataAccess/
+/** Migrations and Hibernate log this when they drop what is not there. */
+const HARMLESS = /, skipping|Error executing DDL|\bdrop (table|constraint)\b/i
+/** Clients log these at each start, and go on. */
+const ROUTINE = /coordinator|leadership|rebalanc/i
 const OFF = /^(false|0|no|off|none|noop|disabled|(in.?)?memory|mock|stub)$/i
 const ON = /^(true|1|yes|on)$/i
 const SWITCH = /(^|_)(enabled?|use|start|run|auto_?start(up)?|active)(_|$)/i
@@ -67,7 +73,8 @@ export function nextNeed<T extends Symptoms>(programs: readonly T[]): (Need & { 
 }
 
 function needsOf(symptoms: Symptoms): readonly Need[] {
-  const { label, lines, lastError, hasExited, hasFetched, hasProduced, env, reads, failures, emptyLookups } = symptoms
+  const { label, lines, hasExited, hasFetched, hasProduced, env, reads, failures, emptyLookups } = symptoms
+  const lastError = hasExited || !ROUTINE.test(symptoms.lastError ?? '') ? symptoms.lastError : undefined
   const isSet = (name: string) => Boolean(env[name])
   const defaulted = new Set(reads.flatMap(({ name, value }) => (value === '' ? [] : name)))
   const unset = [...new Set(reads.map(({ name }) => name))].filter((name) => !isSet(name) && !defaulted.has(name))
@@ -75,7 +82,8 @@ function needsOf(symptoms: Symptoms): readonly Need[] {
   const logged = (line: string) => `${capitalized(label)} logs: ${quoted(line)}`
   const shown = (kind: Need['kind'], todo: string, pattern: RegExp): readonly Need[] => {
     const failure = failures.find(({ text }) => pattern.test(text))
-    const line = lines.findLast((each) => pattern.test(each))
+    // A service that goes on may have recovered from an earlier error.
+    const line = (hasExited ? lines : [lastError ?? '']).findLast((each) => pattern.test(each) && !HARMLESS.test(each))
     if (failure !== undefined) return [{ kind, todo, evidence: `${failure.site} fails: ${quoted(failure.text)}` }]
     return line === undefined ? [] : [{ kind, todo, evidence: logged(line) }]
   }
@@ -98,9 +106,12 @@ function needsOf(symptoms: Symptoms): readonly Need[] {
       todo: 'insert the rows to which the sample refers',
       evidence: `${abridged(emptyLookups, 3)} found no row for any input.${lastError === undefined ? '' : ` ${logged(lastError)}`}`,
     },
+    shown('lookup', 'insert the rows to which the sample refers', NOT_FOUND),
     lastError !== undefined && {
       kind: hasExited ? 'crash' : 'error',
-      todo: `remove the cause of the last error of ${label}`,
+      todo: hasExited
+        ? `remove the cause of the last error of ${label}`
+        : `check whether the last error of ${label} is the cause`,
       evidence: `${suspects ? `${ofUnset} ` : ''}Its last error is: ${quoted(lastError)}`,
     },
     suspects && { kind: 'unset', todo: `check whether ${label} needs one of its variables`, evidence: ofUnset },

@@ -63,3 +63,9 @@ test('a foreign key shows a missing row', () => {
   const failures = [{ site: 'db INSERT orders', code: '23503', text: 'violates foreign key constraint "by_user"' }]
   expect(nextNeed([{ ...idle, failures }])).toMatchObject({ kind: 'row', evidence: expect.stringContaining('by_user') })
 })
+
+test('what a service has got over is not named', () => {
+  expect(crash('NOTICE: table "orders" does not exist, skipping')).toBeUndefined()
+  const lastError = 'The group coordinator is not available'
+  expect(todo({ lines: ['relation "versions" does not exist'], lastError, hasFetched: true })).toBeUndefined()
+})

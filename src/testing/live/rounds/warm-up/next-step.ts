@@ -2,6 +2,7 @@
 
 import { ProjectError } from '../../../../project/project-error.ts'
 import { readVariables } from '../../../../project/settings/read-variables.ts'
+import { abridged } from '../../../../render/figures.ts'
 import { type Need, nextNeed, type Symptoms } from '../../../../verdicts/needs/next-need.ts'
 import { clientVariables } from '../../processes/command.ts'
 import type { Program } from '../program.ts'
@@ -39,6 +40,15 @@ export function nextStepOf({ test, programs, ledger }: Service): {
   }
   const need = nextNeed(programs.filter(({ activity }) => activity.hasRun).map(symptomsOf))
   const isCertain = need !== undefined && CERTAIN.includes(need.kind)
+  const read = [...new Set(programs.flatMap(({ activity }) => activity.topicsOf('Fetch')))]
+  const unread = test.inputs.find((topic) => !read.includes(topic))
+  if (
+    !isCertain &&
+    unread !== undefined &&
+    read.length > 0 &&
+    programs.every(({ activity }) => activity.exits.length === 0)
+  )
+    return certain(`no service reads ${unread}, so name one of ${abridged(read, 6)} as the input${at('input')}`)
   if (!isCertain && programs.some(({ activity }) => activity.complaints.ofInput !== undefined))
     return {
       lines: test.placeOf === undefined ? [] : [`Next: change the sample or its encoding${at('sample')}.`],
@@ -56,7 +66,9 @@ export function nextStepOf({ test, programs, ledger }: Service): {
     row: `${setupClause(test)}${hasRenamedIds ? '. If samsa renames their ids, list only the others in rename-ids' : ''}`,
   }
   const kind = need.kind === 'switch' ? 'variable' : need.kind === 'lookup' ? 'row' : need.kind
-  const remedy = remedies[kind] ?? (test.placeOf === undefined ? '' : `. Its settings are${of(program, 'env')}`)
+  const ofSample = ledger.inputs.length > 0 ? `, and its sample is named${at('sample')}` : ''
+  const remedy =
+    remedies[kind] ?? (test.placeOf === undefined ? '' : `. Its settings are${of(program, 'env')}${ofSample}`)
   return { lines: [need.evidence, `Next: ${need.todo}${remedy}.`], isCertain }
 }
 
