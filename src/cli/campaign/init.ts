@@ -5,7 +5,7 @@ import { availableParallelism } from 'node:os'
 import type { Command } from 'commander'
 import { nodeHost } from '../../campaign/node-host.ts'
 import { seedsByDefault } from '../../campaign/seed-choice.ts'
-import { type GivenSample, givenSample } from '../../project/given-sample.ts'
+import { givenSample } from '../../project/given-sample.ts'
 import { isInOtherLanguage } from '../../project/programs/find-programs.ts'
 import { isFile } from '../../project/project-files.ts'
 import { CODE_FILE } from '../../project/settings/code-settings.ts'
@@ -19,7 +19,7 @@ import { ApplicationError } from '../../testing/simulated/application-error.ts'
 import { type SearchSize, trySimulation, writeFirstSimulation } from '../../testing/simulated/init/first-simulation.ts'
 import { wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
-import { initServices } from '../service/init.ts'
+import { type InitRequest, initServices } from '../service/init.ts'
 import { asUsage } from '../text-file.ts'
 
 export interface InitOptions {
@@ -27,17 +27,6 @@ export interface InitOptions {
   readonly sample?: readonly string[]
   readonly env?: readonly string[]
   readonly try?: boolean
-}
-
-export interface InitRequest {
-  readonly entry: string | undefined
-  /** It exists already only with `--try`. */
-  readonly file: string
-  readonly samples: readonly GivenSample[]
-  readonly env: Variables
-  readonly isTrying: boolean
-  /** The command that tries the file again. */
-  readonly again: string
 }
 
 const FILES = { simulation: 'service.sim.mjs', services: 'samsa-services.yaml' } as const

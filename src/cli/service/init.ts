@@ -5,6 +5,8 @@
 
 import { existsSync, writeFileSync } from 'node:fs'
 import type { Command } from 'commander'
+import type { GivenSample } from '../../project/given-sample.ts'
+import type { Variables } from '../../project/variables.ts'
 import { samsaCommand } from '../../real/samsa-command.ts'
 import { secrets } from '../../real/secrets/secrets.ts'
 import { asTyped } from '../../real/shell.ts'
@@ -16,7 +18,6 @@ import { summaryLines } from '../../testing/live/rounds/report/result-summary.ts
 import type { ServiceTest } from '../../testing/live/rounds/service-test.ts'
 import { tryService } from '../../testing/live/rounds/test-service.ts'
 import { messageOf } from '../../world/message-of.ts'
-import type { InitRequest } from '../campaign/init.ts'
 import { CommandError, wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
 import { asUsage, readTextFile } from '../text-file.ts'
@@ -24,6 +25,17 @@ import { interruptibly, learnSecrets } from './chaos.ts'
 import { exitCodes } from './publish.ts'
 import { testOfFile } from './services-file.ts'
 import { Terminal } from './terminal.ts'
+
+export interface InitRequest {
+  readonly entry: string | undefined
+  /** It exists already only with `--try`. */
+  readonly file: string
+  readonly samples: readonly GivenSample[]
+  readonly env: Variables
+  readonly isTrying: boolean
+  /** The command that tries the file again. */
+  readonly again: string
+}
 
 /** `chaos` is the command whose options the file has. @throws {CommandError} */
 export async function initServices(request: InitRequest, chaos: Command): Promise<ExitCode> {

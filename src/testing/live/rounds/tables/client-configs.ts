@@ -35,7 +35,7 @@ export async function connectedClient(
 }
 
 /** In the order in which they are tried. Throws Node's error if a file cannot be read. */
-export function clientConfigs(url: PostgresUrl): readonly ClientConfig[] {
+function clientConfigs(url: PostgresUrl): readonly ClientConfig[] {
   const { address, socketFolder, sslMode, parameters } = url
   const { user, password, dbname, options, application_name, sslnegotiation } = parameters
   const seconds = Number(parameters.connect_timeout)
