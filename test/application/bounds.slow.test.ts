@@ -95,6 +95,16 @@ describe('a busy service', { timeout: 120_000 }, () => {
     expect(await tryCell('input: orders, backlog')).toMatch(/^(passed|excluded)$/)
   })
 
+  test('is stuck if a batch outlasts its session each time', async () => {
+    const eachBatch =
+      'async ({ batch }) => { for (const { key } of batch.messages) await fetch("https://bank.example/" + key, { method: "PUT" }).then(() => sleep(300)) }'
+    const tryCell = await searched(
+      helpers + right.replace('{ eachMessage: bill }', `{ eachBatch: ${eachBatch} }`),
+      short,
+    )
+    expect(await tryCell('input: orders, backlog')).toBe('STUCK: a group does not advance')
+  })
+
   test('gets neither an outage nor a backlog if their bounds are 0', async () => {
     const { cells } = await searched(right, { compare: '{ outageMs: 0, backlog: 0 }' })
     expect(cells.filter((cell) => /outage|hang|backlog|orders, stop/.test(cell))).toEqual([])

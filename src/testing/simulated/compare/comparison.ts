@@ -166,7 +166,7 @@ export class RunComparison {
     })
     // A request or a record cannot be taken back, so waiting would change nothing.
     if (finding?.invariant === findings.doubled.check && isStream(first!.place)) run.fail(finding)
-    return finding
+    return finding ?? this.#endlessBacklog()
   }
 
   /** A clause for the message of a user's check that fails. Before the end of a run, only what is doubled means anything. */
@@ -350,6 +350,16 @@ export class RunComparison {
       if (error instanceof NotReadable) return undefined
       throw error
     }
+  }
+
+  /** The outcome is complete if the work is idempotent, although the group would never get to any later record. */
+  #endlessBacklog(): CheckFailed | undefined {
+    const { run, feeder } = this.#options
+    const { deliveriesMax } = this.consumers
+    if (run.plan.application?.backlog === undefined || deliveriesMax < DELIVERIES_OF_RETRY || feeder!.isAllHandled)
+      return undefined
+    const observed = `a backlog is never committed, and the same records have come ${deliveriesMax} times`
+    return stuck('a group does not advance', observed, 'send heartbeats during a batch, or take smaller batches')
   }
 
   #silentConsumer(waitedUs: number): string | undefined {

@@ -97,6 +97,11 @@ export class Feeder {
     this.inserter = new Inserter(around)
   }
 
+  /** Whether each record is committed, and each request has its response. */
+  get isAllHandled(): boolean {
+    return this.inputs.every((input) => this.#isHandled(input))
+  }
+
   /** The `main` of its process. */
   async run({ producer }: ProcessContext<unknown>): Promise<void> {
     const { inputs, around } = this
@@ -156,8 +161,7 @@ export class Feeder {
   /** The time that a run usually allows is that for a few inputs. */
   async #awaitBacklog(): Promise<void> {
     const { inputs, around } = this
-    const isDone = () =>
-      around.isIdle && (around.quietMs >= BACKLOG_MS.stuck || inputs.every((input) => this.#isHandled(input)))
+    const isDone = () => around.isIdle && (around.quietMs >= BACKLOG_MS.stuck || this.isAllHandled)
     await until(isDone, inputs.length * BACKLOG_MS.eachInput, BACKLOG_MS.poll)
   }
 
