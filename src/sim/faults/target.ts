@@ -1,11 +1,12 @@
 /** What a fault can act on. The run implements these interfaces. */
 
 import type { InterceptedRequest, Interception } from '../../broker/handlers/interceptor.ts'
+import type { FaultIn } from '../../faults/catalogue.ts'
 import type { SimulatedMachines } from '../devices/simulated-machines.ts'
 import type { LogRestorer } from './backup/log-restorer.ts'
 import type { MetadataRestorer } from './backup/metadata-restorer.ts'
 import type { LossBudget } from './loss-budget.ts'
-import type { Outages } from './outages.ts'
+import type { Step } from './step.ts'
 import type { Stranger } from './stranger/stranger.ts'
 
 /** The surroundings of all faults of a run. */
@@ -27,7 +28,7 @@ export interface Target extends FaultEnvironment {
   /** The id of a node, or of a client's machine. */
   readonly node: number
   readonly budget: LossBudget
-  readonly outages: Outages
+  readonly outages: { begin(strike: FaultIn<'application', 'outage'>, first: Step, hasExited: () => boolean): void }
   /** Keys the draws of what a crash loses. */
   readonly faultId: number
   /** Returns the broker process of a node. Default: of this one. */

@@ -163,7 +163,7 @@ export interface PlannedApplication {
    * input. Default: they come in overlapping rounds.
    */
   readonly burst?: 'at-start' | 'at-fault'
-  /** About how many inputs come then. Default: as few as in any other run. */
+  /** About how many inputs come then. They are there before the processes start. Default: as few as in any other run. */
   readonly backlog?: number
   /** For how many milliseconds more the run goes on after its work and its faults, so that slow timers fire. Default: 0. */
   readonly timerMs?: number

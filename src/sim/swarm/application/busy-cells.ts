@@ -5,11 +5,11 @@
 
 import type { SiteFault } from '../../../verdicts/sites/site-table.ts'
 import { afterMs, beside, type Chain } from '../faults/chain.ts'
-import type { StepSite, StepTrigger } from './cells.ts'
+import type { StepSite, StepTrigger } from './sites.ts'
 
-export const DOWN_MS = 1000
+const DOWN_MS = 1000
 /** A client commits every 5 s by default, and gives up on a request much later. */
-export const KILL_AFTER_MS = 7000
+const KILL_AFTER_MS = 7000
 /** The signal is handled while the step is on its way. */
 const STOP_HOLD_MS = 500
 

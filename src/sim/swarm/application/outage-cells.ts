@@ -4,7 +4,7 @@ import { type SiteFault, stepOfSite } from '../../../verdicts/sites/site-table.t
 import { planLimits } from '../../checks/limits.ts'
 import { afterMs, type Chain } from '../faults/chain.ts'
 import { kill } from './busy-cells.ts'
-import type { Sites, StepSite } from './cells.ts'
+import type { Sites, StepSite } from './sites.ts'
 
 /** For the sites that do not stand for their dependency. */
 const SHORT_MS = 120_000

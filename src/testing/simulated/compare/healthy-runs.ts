@@ -6,8 +6,8 @@
 import type { Plan } from '../../../sim/plan/plan.ts'
 import type { RunResult } from '../../../sim/run/verdict.ts'
 import { busyFor, healthyPlan } from '../../../sim/swarm/application/application-plan.ts'
-import type { Sites } from '../../../sim/swarm/application/cells.ts'
 import type { ApplicationProfile } from '../../../sim/swarm/application/profile.ts'
+import type { Sites } from '../../../sim/swarm/application/sites.ts'
 import { writersIn } from '../../../verdicts/findings/damage.ts'
 import { type CompareOptions, isDeadLetters } from '../../../verdicts/judge/compare-options.ts'
 import { expectationOf } from '../../../verdicts/judge/expectation.ts'
@@ -116,7 +116,10 @@ export async function learn(
 /** The cells are based on the run `base`. `runs` begins with two serial ones, of which the second lasts longer. */
 async function healthyRuns(profile: ApplicationProfile, isFed: boolean, run: RunUnjudged) {
   const hasBacklog = profile.backlog !== undefined
-  const base = await run(healthyPlan('base', profile), hasBacklog ? { feeding: { pace: 'at-once' } } : {})
+  const base = await run(
+    healthyPlan('base', profile),
+    hasBacklog ? { feeding: { pace: 'at-once', isImmediate: true } } : {},
+  )
   const refusal = base.result.violations.find(({ invariant }) => invariant === CAN_BE_SIMULATED)
   if (refusal !== undefined) throw new ApplicationError(refusal.message)
   const feeding = { pace: 'serial', tailMs: profile.busyMs } as const

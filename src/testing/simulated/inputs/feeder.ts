@@ -227,10 +227,11 @@ export function feedingOf({
   racing,
   isBetweenEvents = false,
   burst,
+  backlog,
 }: Partial<PlannedApplication> = {}): FeedOptions {
   const pace = racing !== undefined || isBetweenEvents || burst === 'at-fault' ? 'serial' : burst && 'at-once'
   return {
-    isImmediate: isFirstDeployment,
+    isImmediate: isFirstDeployment || backlog !== undefined,
     oddInput,
     slowTable,
     pace,
