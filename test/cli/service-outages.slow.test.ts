@@ -41,7 +41,7 @@ async function startDepot(): Promise<string> {
 test('an outage or a hang of an output outlasts a service that gives up, and a pass states its length', async () => {
   const results = await Promise.all([
     chaos('gives-up', '--only output-down'),
-    chaos('times-out', '--only output-down'),
+    chaos('retries-later', '--only output-down'),
     chaos('times-out', '--only hang-output'),
     chaos('persists', '--only output-down --only hang-output'),
   ])

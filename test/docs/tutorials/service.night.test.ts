@@ -4,7 +4,12 @@ import { folderWithPackage, follow, tutorial } from './follow.ts'
 
 const long = { timeout: 1_800_000 }
 /** How many inputs and rounds a test in real time takes, and how many outputs its faults repeat. The lost ones may not vary. */
-const IN_REAL_TIME = [/(?<=order-)\d+/g, /(?<=^PASSED )(\d\d) of \1/g, /\d+(?= inputs,)/g, /\w+(?= repeated in)/g]
+const IN_REAL_TIME = [
+  /(?<=order-)\d+/g,
+  /(?<=^PASSED )(\d\d) of \1/g,
+  /(\d+ )?\d+(?= inputs,)/g,
+  /\w+(?= repeated in)/g,
+]
 
 test('a reader takes the Node service from its findings to a pass', long, async () => {
   await follow(tutorial('service.md'), { folder: await folderWithPackage() })

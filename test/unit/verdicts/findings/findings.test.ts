@@ -67,6 +67,20 @@ test('the printed entry accepts its finding, and no other kind, place or site', 
   expect(acceptedBy(entries, lost, undefined)).toBeUndefined()
 })
 
+test.for<[string, string, boolean]>([
+  ['service: send to a', 'send to a', true],
+  ['shop: end a transaction', 'commit the transaction', true],
+  ['shop: db COMMIT (2 of 2)', 'db COMMIT of INSERT orders (2 of 2)', true],
+  ['shop: respond', 'shop: respond to POST /orders', true],
+  ['shop: send to a', 'billing: send to a', false],
+  ['db COMMIT of INSERT a', 'db COMMIT of INSERT b', false],
+  ['input: process', 'process', false],
+])('whether entries for "%s" and "%s" serve each other is %s', ([one, other, isSame]) => {
+  const covers = (own: string, site: string) =>
+    acceptedBy([{ damages: [lost], sites: [own] }], lost, { site }) !== undefined
+  expect([covers(one, other), covers(other, one)]).toEqual([isSame, isSame])
+})
+
 test('an accepted double holds under every fault, until another step writes there', () => {
   const doubled = { kind: 'doubled', place: 'mail/"a", #b', writers: ['shop: POST mail/*'] } as const
   const entries = accepting({ damages: [doubled] })

@@ -3,6 +3,7 @@
 import { secrets } from '../../../../real/secrets/secrets.ts'
 import { type AcceptedEntry, acceptedBy } from '../../../../verdicts/findings/accepted.ts'
 import type { Damage } from '../../../../verdicts/findings/failure.ts'
+import { isSameSite } from '../../../../verdicts/sites/same-site.ts'
 import type { Cell } from '../../../../verdicts/sites/site-table.ts'
 import type { PlannedRound } from '../sites/cells.ts'
 
@@ -27,7 +28,7 @@ export class AcceptedDamage {
   }
 
   hasSiteOf({ site }: Cell): boolean {
-    return this.#entries.some(({ sites }) => sites.includes(site))
+    return this.#entries.some(({ sites }) => sites.some((own) => isSameSite(own, site)))
   }
 
   /** Notes the damage and returns true if an entry covers it. */

@@ -80,12 +80,12 @@ export function heldFault({ planned: { at } }: Round, forMs: number): RoundFault
 async function killAfterHold(round: Round, progress: Progress, forMs: number): Promise<void> {
   const { service } = round
   const { activity } = round.program
-  const isOver = () => progress.hasMovedOn || progress.hasExited
+  const isOver = () => progress.passedCount > 0 || progress.hasExited
   const dueMs = service.timeline.nowMs + forMs
   // Some services commit a record only when later ones arrive.
   if (!(await round.until(forMs / 6, isOver))) await service.feed()
   await round.until((5 * forMs) / 6, isOver)
-  progress.kill()
+  if (!progress.hasExited) progress.kill({ staysDown: true })
   // A busy machine prolongs the hold, and the service need not outlast that.
   activity.exits = activity.exits.filter(({ atMs }) => atMs <= dueMs)
 }

@@ -55,25 +55,35 @@ export async function takeDown(round: Round): Promise<void> {
 }
 
 /**
- * A service that commits at once may have an outbox, whose relay can still give up, so its fault goes on. One that has committed is
- * killed at the end, because its client could otherwise deliver what only that still has.
+ * A service that has moved on is killed, because it could otherwise deliver later what it has only in memory. If it has done so at once,
+ * it may have an outbox, whose relay can still give up or fail to recover. So the fault begins again for the new process.
  */
 async function outlast(round: Round, progress: Progress, exitsMax: number, hasTakenEffect = () => true): Promise<void> {
   const { service, program, pace } = round
   const { timeline, clock, test } = service
-  // The service's retries and timeouts follow real time, so a busy machine must not prolong the fault.
-  const beganMs = timeline.nowMs
   const exits = program.activity.exits.length
-  const promptUntilMs = clock.nowMs() + holdMsFor(pace.commitMs)
-  let isDetached = false
-  const isOver = (): boolean => {
-    if (timeline.nowMs - beganMs >= test.outageMs || program.activity.exits.length >= exits + exitsMax) return true
-    if (!hasTakenEffect()) return false
-    isDetached ||= progress.hasMovedOn && clock.nowMs() < promptUntilMs
-    return progress.isDone || (progress.hasMovedOn && !isDetached)
-  }
+  const promptMs = holdMsFor(pace.commitMs)
+  // The service's retries and timeouts follow real time, so a busy machine must not prolong the fault.
+  let endMs = timeline.nowMs + test.outageMs
+  let promptUntilMs = clock.nowMs() + promptMs
+  const isOver = () =>
+    timeline.nowMs >= endMs ||
+    program.activity.exits.length >= exits + exitsMax ||
+    (hasTakenEffect() && progress.isDone)
   // Some services commit a record only when later ones arrive.
   await service.feed()
-  await round.until(test.outageMs, isOver)
-  if (progress.hasMovedOn || (progress.hasCommittedAll && !progress.isDone)) progress.kill({ isAnyProcess: true })
+  await round.until(test.outageMs, () => isOver() || (hasTakenEffect() && progress.passedCount > 0))
+  if (!progress.mayHaveDropped) return
+  const isPrompt = clock.nowMs() < promptUntilMs && !isOver()
+  progress.kill({ staysDown: !isPrompt })
+  if (!isPrompt) return
+  endMs = timeline.nowMs + pace.startMs + test.outageMs
+  promptUntilMs = clock.nowMs() + pace.startMs + promptMs
+  let passedAtOnce = 0
+  const hasGivenUp = (): boolean => {
+    if (clock.nowMs() < promptUntilMs) passedAtOnce = progress.passedCount
+    return progress.passedCount > passedAtOnce
+  }
+  await round.until(pace.startMs + test.outageMs, () => hasGivenUp() || isOver())
+  if (hasGivenUp()) progress.kill({ staysDown: true })
 }

@@ -27,26 +27,23 @@ export class Progress {
     return life !== this.#before.life || life.problem !== undefined
   }
 
-  /** Whether it has committed or accepted an input whose effects may be missing. */
-  get hasMovedOn(): boolean {
-    const { service, program } = this.#round
-    // In a saga, the commit of an input says nothing about a later service.
-    const hasCommitted = service.programs.length === 1 || program.activity.committedAtMs > this.#before.committedAtMs
-    return hasCommitted && this.#early.length > 0
+  /** How many inputs it has committed or accepted whose effects may be missing. */
+  get passedCount(): number {
+    return this.#hasCommitted ? this.#early.length : 0
   }
 
-  /** Whether it has committed all inputs, so that only totals or a check can show what is missing. */
-  get hasCommittedAll(): boolean {
-    return this.#inputs.every(this.#round.service.effects.isCommitted)
+  /** Unlike `passedCount`, this includes totals, and the requests that a service of a saga has accepted. */
+  get mayHaveDropped(): boolean {
+    return (this.#hasCommitted || this.#round.program.settings.routes.length > 0) && this.#mayLack
   }
 
   /** Whether all inputs are done or parked in spite of the fault. */
   get isDone(): boolean {
-    return this.hasCommittedAll && this.#early.length === 0 && this.#round.service.effects.judge.hasExactTotals
+    return this.#inputs.every(this.#round.service.effects.isCommitted) && !this.#mayLack
   }
 
-  /** The process stays down until the faults end, and what it has only in memory is lost. */
-  kill({ isAnyProcess = false } = {}): void {
+  /** With `staysDown`, the process restarts only when the faults end. */
+  kill({ staysDown }: { readonly staysDown: boolean }): void {
     const { service, program, isOver } = this.#round
     const early = this.#early
     if (early.length > 0)
@@ -54,7 +51,18 @@ export class Progress {
         'samsa',
         `finds ${namesOf(early)} ${service.effects.doneWord(early[0]!)}, but without output`,
       )
-    if ((isAnyProcess || !this.hasExited) && !isOver) program.processes.kill(true)
+    if (!isOver) program.processes.kill(staysDown)
+  }
+
+  /** In a saga, the commit of an input says nothing about a later service. */
+  get #hasCommitted(): boolean {
+    const { service, program } = this.#round
+    return service.programs.length === 1 || program.activity.committedAtMs > this.#before.committedAtMs
+  }
+
+  get #mayLack(): boolean {
+    const { isCommitted, judge } = this.#round.service.effects
+    return this.#early.length > 0 || (this.#inputs.some(isCommitted) && !judge.hasExactTotals)
   }
 
   get #now() {

@@ -34,6 +34,7 @@ async function persist(key) {
 }
 
 async function handle({ key }) {
+  if (is('retries-later')) return deliver(String(key)).catch(() => void persist(String(key)))
   if (is('slow')) await sleep(1000)
   await Promise.race([persist(String(key)), ...(is('times-out') ? [sleep(PATIENCE_MS)] : [])])
 }
