@@ -21,6 +21,14 @@ const expected: Readonly<Record<string, readonly [Culprit, ...mistakes: string[]
   // Its line also catches the error, and lets a later input overtake.
   'no-await': [flawed, 'early-commit', 'swallowed-error', 'overtaking-retry'],
   'swallowed-error': [flawed, 'swallowed-error'],
+  // If the database refuses its connections, no step shows the retries.
+  'gives-up': [flawed, 'exhausted-retries', 'swallowed-error'],
+  'ignored-timeout': [flawed, 'ignored-timeout'],
+  'mark-first': [() => ['set is_sent'], 'early-removal'],
+  'whole-batch': [() => ['await commitAfter('], 'partial-batch'],
+  'all-partitions': [() => ['await commitAfter('], 'partial-batch'],
+  'highest-offset': [() => ['await commitInTurn('], 'overtaking-commit'],
+  'resolved-at-stop': [() => ['eachBatchAutoResolve'], 'unfinished-shutdown'],
   'no-key': [flawed, 'not-idempotent'],
   'random-key': [flawed, 'not-idempotent'],
   'delete-first': [() => ['delete from'], 'early-removal'],
@@ -38,11 +46,19 @@ const expected: Readonly<Record<string, readonly [Culprit, ...mistakes: string[]
   'overtaken-retry': [() => [`send('${RETRY_TOPIC}'`], 'overtaking-retry'],
 }
 
-/** Returns what is wrong with the diagnosis, or undefined if it is right. */
-export function faultOfDiagnosis({ design, flaw }: Drawn, { name, mistake, lines }: Diagnosed): string | undefined {
+export interface Judged {
+  /** A finding that says that its cause is not known is `unknown`, whatever line it shows. */
+  readonly grade: 'right' | 'unknown' | 'wrong'
+  readonly text: string
+}
+
+/** The first line of the service that a finding shows must be one with the flaw. */
+export function judgeDiagnosis({ design, flaw }: Drawn, { name, mistake, lines }: Diagnosed): Judged {
+  if (mistake === undefined) return { grade: 'unknown', text: name }
   const [culprit, ...mistakes] = expected[flaw ?? ''] ?? [flawed]
-  if (!mistakes.some((each) => each === mistake)) return `${name}: ${mistake ?? 'no mistake'} is named`
-  const source = filesOf(design)['service.cjs'].toLowerCase().split('\n')
-  const isCulprit = (line: number) => culprit(design).some((text) => source[line - 1]!.includes(text.toLowerCase()))
-  return lines === undefined || lines.some(isCulprit) ? undefined : `${name}: ${mistake} has the lines [${lines}]`
+  if (!mistakes.includes(mistake)) return { grade: 'wrong', text: `${name}: ${mistake} is named` }
+  if (lines === undefined) return { grade: 'right', text: name }
+  const blamed = filesOf(design)['service.cjs'].toLowerCase().split('\n')[(lines[0] ?? 0) - 1]
+  const isCulprit = culprit(design).some((text) => blamed?.includes(text.toLowerCase()))
+  return { grade: isCulprit ? 'right' : 'wrong', text: `${name}: ${mistake} has the lines [${lines}]` }
 }

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { RemoteProcess } from '../../src/real/processes/remote-process.ts'
 import { root } from '../../test/support/processes/packed.ts'
-import { faultOfDiagnosis } from './diagnoses.ts'
+import { type Judged, judgeDiagnosis } from './diagnoses.ts'
 import { effectFaults, type Mode, type Search, type Task } from './modes/search.ts'
 import { type Problem, problemsOf } from './properties.ts'
 import type { Drawn } from './services/draw.ts'
@@ -16,8 +16,9 @@ export interface Trial extends Search {
   readonly problems: readonly Problem[]
   /** Each name with its reason. */
   readonly unjudged: readonly string[]
-  readonly misdiagnosed: readonly string[]
-  /** It is kept only if there is a problem or a wrong diagnosis, or if anything is unjudged. */
+  /** The diagnoses that are not right. */
+  readonly misdiagnosed: readonly Judged[]
+  /** It is kept only if there is a problem or such a diagnosis, or if anything is unjudged. */
   readonly folder: string | undefined
 }
 
@@ -42,7 +43,9 @@ export class Searcher {
       const search = await this.#child.call('search', { ...this.#settings, design: service.design, folder, faults })
       const problems = problemsOf(service, search)
       const unjudged = search.runs.flatMap((run) => run.unjudged).map(({ name, reason }) => `${name}: ${reason}`)
-      const misdiagnosed = search.diagnoses?.flatMap((each) => faultOfDiagnosis(service, each) ?? []) ?? []
+      const misdiagnosed = (search.diagnoses ?? [])
+        .map((each) => judgeDiagnosis(service, each))
+        .filter(({ grade }) => grade !== 'right')
       const isKept = problems.length + misdiagnosed.length + unjudged.length > 0
       if (!isKept) rmSync(folder, { recursive: true })
       return {

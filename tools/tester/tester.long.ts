@@ -21,7 +21,7 @@ const DEFAULTS = {
 }
 const SERVICES_MAX = 10_000
 const UNJUDGED_SHARE_MAX = 0.1
-const MISDIAGNOSED_SHARE_MAX = 0.1
+const UNDIAGNOSED_SHARE_MAX = 0.1
 const PROBLEMS_SHOWN_MAX = 3
 
 const indexes = (text: string) => text.split(',').map((each) => integerIn(0, SERVICES_MAX - 1)(each))
@@ -56,7 +56,7 @@ print(`\n${summaries.join('\n')}`)
 async function searchAll(mode: Mode): Promise<readonly Trial[]> {
   const settings = { ...DEFAULTS[mode], ...options }
   const chosen = settings.index ?? [...Array(settings.count).keys()]
-  const services = drawServices(settings.seed, Math.max(...chosen) + 1)
+  const services = drawServices(settings.seed, Math.max(...chosen) + 1, mode)
   const open = chosen.values()
   const trials: Trial[] = []
   const work = async (): Promise<void> => {
@@ -88,7 +88,7 @@ function detailsOf({ problems, unjudged, misdiagnosed, folder }: Trial, mode: Mo
   return [
     ...shown.map(({ kind, text }) => `${kind}: ${text}`),
     ...unjudged.map((text) => `unjudged: ${text}`),
-    ...misdiagnosed.map((text) => `wrong diagnosis: ${text}`),
+    ...misdiagnosed.map(({ grade, text }) => `${grade} cause: ${text}`),
     `Its files: ${folder}`,
     `Repeat it: ${command.name()} --mode ${mode} --seed ${options.seed} --index ${index}${other}`,
   ]
@@ -101,8 +101,9 @@ function conclude(trials: readonly Trial[]): string {
   const unjudged = trials.filter((trial) => trial.unjudged.length > 0).length
   const share = unjudged / trials.length
   const diagnoses = trials.flatMap((trial) => trial.diagnoses ?? []).length
-  const wrong = trials.flatMap(({ misdiagnosed }) => misdiagnosed).length
-  if (wrong > MISDIAGNOSED_SHARE_MAX * diagnoses) process.exitCode = 1
+  const grades = trials.flatMap(({ misdiagnosed }) => misdiagnosed.map(({ grade }) => grade))
+  const wrong = grades.filter((grade) => grade === 'wrong').length
+  if (wrong > 0 || grades.length > UNDIAGNOSED_SHARE_MAX * diagnoses) process.exitCode = 1
   if (share > UNJUDGED_SHARE_MAX || trials.some(({ problems }) => problems.length > 0)) process.exitCode = 1
   return [
     `of ${trials.length} services, ${having('false pass')} with a false pass`,
@@ -110,6 +111,6 @@ function conclude(trials: readonly Trial[]): string {
     `${having('missed')} wrong but missed`,
     `${having('broken')} broken`,
     `${unjudged} with anything unjudged (${Math.round(100 * share)} %)`,
-    `and ${diagnoses - wrong} of ${diagnoses} diagnoses right`,
+    `and of ${diagnoses} causes, ${diagnoses - grades.length} right, ${grades.length - wrong} not known and ${wrong} wrong`,
   ].join(', ')
 }

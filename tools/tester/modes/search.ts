@@ -19,6 +19,11 @@ export const effectFaults: Readonly<Record<string, readonly string[]>> = {
   'slow-commit': [],
   'outlast-session': ['pause'],
   race: ['race'],
+  outage: ['output-down', 'dependency-down'],
+  hang: ['hang-output', 'hang-dependency'],
+  overtake: ['overtake-output', 'overtake-dependency'],
+  backlog: ['kill-in-backlog'],
+  stop: ['clean-restart'],
 }
 
 export interface Task {

@@ -88,7 +88,7 @@ function simulationOf(design: Design): string {
     },
     inputs: { [design.input === 'consume' ? INPUT : `POST shop/${INPUT}`]: 'sample.jsonl' },
     compare: true,
-    settleMs: 20_000,
+    ...(design.steps.every(({ kind, limit }) => kind !== 'export' && limit === undefined) && { settleMs: 20_000 }),
   }
   return `export default {
   ...${JSON.stringify(fields)},

@@ -13,10 +13,36 @@ export interface Design {
   /** A server leaves the retry to its client. */
   readonly onError: 'exit' | 'retry' | 'retry-topic'
   readonly habits: readonly Habit[]
-  readonly bug?: 'commit-first' | 'default-price' | 'dual-write'
+  /** Default: one record after the other. */
+  readonly flow?: Flow | undefined
+  /** With `flow`, the service makes the mistake that is typical of its flow. */
+  readonly bug?: 'commit-first' | 'default-price' | 'dual-write' | 'flow'
 }
 
-export const habits = ['updated-at', 'generated-ids', 'fixed-port', 'exit-when-expired', 'process-id'] as const
+/** How a consumer works through its records. See `flows.ts`. */
+export interface Flow {
+  readonly kind: (typeof flowKinds)[number]
+  /** The records of a chunk, or the workers of a pool. */
+  readonly size: number
+}
+
+export const flowKinds = ['chunks', 'partitions', 'pool', 'stoppable'] as const
+
+/** How long a step is tried or waited for. A right service then treats it as failed. */
+export interface Patience {
+  readonly tries: number
+  readonly pauseMs: number
+  readonly timeoutMs: number
+}
+
+export const habits = [
+  'updated-at',
+  'generated-ids',
+  'fixed-port',
+  'exit-when-expired',
+  'process-id',
+  'graceful',
+] as const
 export type Habit = (typeof habits)[number]
 
 export interface Step {
@@ -27,6 +53,11 @@ export interface Step {
   /** The name of the column or field that has the amount. */
   readonly column: string
   readonly spelling: Spelling
+  /** Which part of its patience it uses. Default: none. */
+  readonly limit?: 'tries' | 'timeout' | undefined
+  readonly patience?: Patience
+  /** How often its job runs, if it has one. */
+  readonly periodMs?: number
   readonly bug?:
     | 'no-await'
     | 'swallowed-error'
@@ -37,6 +68,9 @@ export interface Step {
     | 'delete-first'
     | 'in-memory'
     | 'unstored-code'
+    | 'gives-up'
+    | 'ignored-timeout'
+    | 'mark-first'
 }
 
 export interface Spelling {
@@ -62,12 +96,23 @@ export const PRICE = 3
 
 /** One line, without the spelling. */
 export function describeDesign(design: Design): string {
-  const { input, hasEntities, asksPrice, steps, hasTransaction, onError } = design
-  const parts = steps.map(({ kind, place, column, bug }) => `${kind} ${place}.${column}${bug ? ` (${bug})` : ''}`)
-  return [input, hasEntities && 'entities', asksPrice && 'price', hasTransaction && 'transaction', ...parts, onError]
-    .concat(design.habits)
+  const { input, hasEntities, asksPrice, steps, hasTransaction, onError, flow } = design
+  const traits = [flow && `${flow.kind} ${flow.size}`, hasEntities && 'entities', asksPrice && 'price']
+  return [input, ...traits, hasTransaction && 'transaction', ...steps.map(describeStep), onError, ...design.habits]
     .filter(Boolean)
     .join(', ')
+}
+
+function describeStep({ kind, place, column, bug, limit, patience, periodMs }: Step): string {
+  return [
+    `${kind} ${place}.${column}`,
+    limit === 'tries' && `${patience!.tries} times every ${patience!.pauseMs} ms`,
+    limit === 'timeout' && `within ${patience!.timeoutMs} ms`,
+    kind === 'export' && `every ${periodMs} ms`,
+    bug && `(${bug})`,
+  ]
+    .filter(Boolean)
+    .join(' ')
 }
 
 /** A consumer with these steps and nothing else. */

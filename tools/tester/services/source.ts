@@ -1,25 +1,36 @@
 /** The files of a service, which are the same in both modes. */
 
 import { type Design, type Habit, INPUT, RETRY_TOPIC, type Step } from './design.ts'
+import { flowOf } from './flows.ts'
 import { RUNTIME } from './runtime.ts'
 import { SCHEMA, Sql } from './sql.ts'
 import { isStatement, kindOf } from './steps.ts'
 
 const IMPORTS = `const { randomUUID } = require('node:crypto')
-const { call, consume, db, exit, listen, log, poll, remember, retried, send, serve, transaction } = require('./runtime.cjs')
+const { call, db, every, exit, expiry, listen, log, poll, remember, retried, send, serve, sleep, transaction, tried } = require('./runtime.cjs')
+const { beating, commitAfter, commitInTurn, consume, consumeBatches, gathered, inPool, stopAtSigterm } = require('./runtime.cjs')
 `
 
 export function filesOf(design: Design) {
   const given = (habit: Habit, text: string) => (design.habits.includes(habit) ? text : '')
   const steps = design.steps.map((step) => ({ ...step, given, sql: new Sql(step) }))
   const lines = steps.map((step) => lineOf(step, kindOf(step).code(step)))
-  const polls = steps.flatMap((step) => kindOf(step).background?.(step) ?? [])
+  const jobs = steps.flatMap((step) => {
+    const code = kindOf(step).background?.(step)
+    const start = step.kind === 'export' ? `every(${step.periodMs}, ` : 'poll('
+    return code === undefined ? [] : block(`${start}async () => {`, [code], '})')
+  })
+  const flow = design.flow && flowOf(design.flow, design.bug === 'flow')
+  const isGraceful = design.habits.includes('graceful') || design.flow?.kind === 'stoppable'
   const service = [
     IMPORTS,
     ...block('async function handle({ id, order, version, amount }) {', handlerOf(design, lines), '}\n'),
     ...block('async function receive(event, { topic, commit, heartbeat }) {', receiverOf(design), '}\n'),
-    ...polls.flatMap((code) => block('poll(async () => {', [code], '})')),
-    `${startOf(design)}.catch(exit)\n`,
+    `const handler = ${design.input === 'consume' && steps.some(({ limit }) => limit) ? 'beating(receive)' : 'receive'}\n`,
+    ...(flow === undefined ? [] : [flow.code]),
+    ...jobs,
+    ...(isGraceful ? ['stopAtSigterm()'] : []),
+    `${startOf(design, flow?.start)}.catch(exit)\n`,
   ]
   return {
     'service.cjs': service.join('\n'),
@@ -36,10 +47,13 @@ function sampleLine(order: string, amount: number): string {
   return `{"key": "order-${order}", "value": ${value}}\n`
 }
 
-function lineOf({ kind, bug }: Step, code: string): string {
+function lineOf({ kind, bug, limit, patience }: Step, code: string): string {
   if (kind === 'inbox') return `isNew = (await ${code}).rowCount > 0`
   if (bug === 'no-await') return `${code}.catch(log)`
-  return bug === 'swallowed-error' ? `await ${code}.catch(log)` : `await ${code}`
+  if (limit === 'timeout')
+    return `await Promise.race([${code}, ${bug === 'ignored-timeout' ? 'sleep' : 'expiry'}(${patience!.timeoutMs})])`
+  const work = limit === 'tries' ? `tried(${patience!.tries}, ${patience!.pauseMs}, () => ${code})` : code
+  return bug === 'swallowed-error' || bug === 'gives-up' ? `await ${work}.catch(log)` : `await ${work}`
 }
 
 /** `lines` has one for each step. */
@@ -61,7 +75,7 @@ function handlerOf({ steps, asksPrice, hasTransaction, bug }: Design, lines: rea
   ]
 }
 
-function receiverOf({ input, onError, commit, habits, bug }: Design): readonly string[] {
+function receiverOf({ input, onError, commit, habits, bug, flow }: Design): readonly string[] {
   const retry = 'await retried(() => handle(event))'
   const work = {
     exit: ['await handle(event).catch(exit)'],
@@ -73,14 +87,15 @@ function receiverOf({ input, onError, commit, habits, bug }: Design): readonly s
   }[onError]
   if (habits.includes('exit-when-expired'))
     work.push(`await heartbeat().catch((error) => error.type === 'UNKNOWN_MEMBER_ID' && exit(error))`)
+  if (flow !== undefined) return work
   if (bug === 'commit-first') return ['await commit()', ...work]
   return input === 'serve' || commit === 'manual' ? [...work, 'await commit()'] : work
 }
 
-function startOf({ input, onError, commit, habits }: Design): string {
-  if (input === 'serve') return 'serve(receive)'
-  const topics = onError === 'retry-topic' ? [INPUT, RETRY_TOPIC] : [INPUT]
-  const start = `consume(${JSON.stringify(topics)}, ${commit === 'automatic'}, receive)`
+function startOf({ input, onError, commit, habits }: Design, ofFlow: ((topics: string) => string) | undefined): string {
+  if (input === 'serve') return 'serve(handler)'
+  const topics = JSON.stringify(onError === 'retry-topic' ? [INPUT, RETRY_TOPIC] : [INPUT])
+  const start = ofFlow?.(topics) ?? `consume(${topics}, ${commit === 'automatic'}, handler)`
   return habits.includes('fixed-port') ? `listen((_, response) => response.end()).then(() => ${start})` : start
 }
 

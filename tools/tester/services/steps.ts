@@ -3,7 +3,7 @@
  * Each place holds pairs of a `ref` and a value. The code of a step sees the fields of an event, and `runtime.ts`.
  */
 
-import type { Habit, OrderEvent, Step } from './design.ts'
+import type { Design, Habit, OrderEvent, Step } from './design.ts'
 import type { Sql } from './sql.ts'
 
 export type Pair = readonly [ref: string, value: number | string]
@@ -197,6 +197,26 @@ export const stepKinds: Readonly<Record<string, StepKind>> = {
     },
     right: oneEach,
   },
+  export: {
+    target: 'topic',
+    isRelayed: true,
+    where: 'NOT is_sent',
+    code({ sql }) {
+      sql.create('id serial PRIMARY KEY, ref text UNIQUE, subject text, VALUE int, is_sent boolean DEFAULT false')
+      return sql.write('INSERT INTO TABLE (ref, subject, VALUE) VALUES (:id, :order, :amount) ON CONFLICT DO NOTHING')
+    },
+    background({ sql, place, column, bug }) {
+      const isMarkedFirst = bug === 'mark-first'
+      const take = isMarkedFirst
+        ? 'UPDATE TABLE SET is_sent = true WHERE NOT is_sent RETURNING *'
+        : 'SELECT * FROM TABLE WHERE NOT is_sent'
+      const mark = `\n    await ${sql.plain('UPDATE TABLE SET is_sent = true WHERE id = :id')}`
+      return `for (const { id, ref, subject, ${column} } of (await ${sql.plain(take)}).rows.sort((a, b) => a.id - b.id)) {
+    await send('${place}', subject, { ref, ${column} })${isMarkedFirst ? '' : mark}
+  }`
+    },
+    right: oneEach,
+  },
   outbox: {
     target: 'topic',
     isRelayed: true,
@@ -221,6 +241,11 @@ export function kindOf({ kind }: Step): StepKind {
 
 export function isStatement(step: Step): boolean {
   return kindOf(step).target === 'table' || kindOf(step).isRelayed === true
+}
+
+/** Whether it can be repeated or left out by itself, and that shows in the end state. */
+export function standsAlone(step: Step, { hasTransaction }: Pick<Design, 'hasTransaction'>): boolean {
+  return !kindOf(step).isIncidental && !(hasTransaction && isStatement(step))
 }
 
 export function stepsTo(target: StepKind['target'], steps: readonly Step[]): readonly Step[] {

@@ -1,9 +1,10 @@
 import { Script } from 'node:vm'
 import { expect, test } from 'vitest'
+import { judgeDiagnosis } from '../../../../tools/tester/diagnoses.ts'
 import type { Run } from '../../../../tools/tester/modes/search.ts'
 import { damageIn, type EndState } from '../../../../tools/tester/oracle.ts'
 import { problemsOf } from '../../../../tools/tester/properties.ts'
-import { plainDesign, plainStep } from '../../../../tools/tester/services/design.ts'
+import { flowKinds, plainDesign, plainStep } from '../../../../tools/tester/services/design.ts'
 import { drawServices } from '../../../../tools/tester/services/draw.ts'
 import { flaws } from '../../../../tools/tester/services/flaws.ts'
 import { filesOf } from '../../../../tools/tester/services/source.ts'
@@ -55,11 +56,30 @@ test('each disagreement of samsa and the oracle is a problem', () => {
   expect(kinds({ damage, unjudged: [{ name: 'shop.items', reason: '' }] }, 'no-await')).toEqual(['missed'])
 })
 
+test('a diagnosis is right only with the cause and the line of its flaw', () => {
+  const design = plainDesign([plainStep('send', 'audit'), { ...plainStep('send', 'invoices'), bug: 'swallowed-error' }])
+  const line =
+    filesOf(design)
+      ['service.cjs'].split('\n')
+      .findIndex((text) => text.includes('invoices')) + 1
+  const gradeOf = (mistake: string | undefined, ...lines: number[]) =>
+    judgeDiagnosis({ design, flaw: 'swallowed-error' }, { name: 'cell', mistake, lines }).grade
+  expect([gradeOf('swallowed-error', line), gradeOf(undefined, line)]).toEqual(['right', 'unknown'])
+  expect([gradeOf('race', line), gradeOf('swallowed-error', line - 1, line), gradeOf('swallowed-error')]).toEqual([
+    'wrong',
+    'wrong',
+    'wrong',
+  ])
+})
+
 test('the drawn services compile, have every step and flaw, and do not depend on their count', () => {
   const services = drawServices(1, 100)
   for (const { design } of services) new Script(filesOf(design)['service.cjs'])
   const kinds = services.flatMap(({ design }) => design.steps.map(({ kind }) => kind))
   expect(new Set(kinds)).toEqual(new Set(Object.keys(stepKinds)))
   expect(new Set(services.flatMap(({ flaw }) => flaw ?? []))).toEqual(new Set(Object.keys(flaws)))
+  const right = services.flatMap(({ design, flaw }) => (flaw === undefined ? design : []))
+  expect(new Set(right.flatMap(({ flow }) => flow?.kind ?? []))).toEqual(new Set(flowKinds))
+  expect(new Set(right.flatMap(({ steps }) => steps.flatMap(({ limit }) => limit ?? []))).size).toBe(2)
   expect(drawServices(1, 5)).toEqual(services.slice(0, 5))
 })

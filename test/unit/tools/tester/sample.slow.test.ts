@@ -18,7 +18,7 @@ test.concurrent.for(samples)('the %s verdicts agree with the oracle', async ([mo
   const searcher = new Searcher(mode)
   onTestFinished(() => searcher.close())
   for (const index of indexes) {
-    const { problems, unjudged, misdiagnosed, folder } = await searcher.search(drawServices(1, index + 1)[index]!)
+    const { problems, unjudged, misdiagnosed, folder } = await searcher.search(drawServices(1, index + 1, mode)[index]!)
     const repeat = `${folder}; npm run test:long tester -- --mode ${mode} --seed 1 --index ${index}`
     expect.soft([...problems, ...unjudged, ...misdiagnosed], repeat).toEqual([])
   }
