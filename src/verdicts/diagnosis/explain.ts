@@ -25,7 +25,7 @@ export function explain(
   timeline: readonly TimelineEntry[],
   nameOf: (mark: string) => string | undefined,
 ): Explained {
-  const order = new StepOrder(evidence)
+  const order = new StepOrder(evidence, (mark) => nameOf(mark) !== undefined)
   const blame = diagnose(evidence, order)
   const blamed = (blame === undefined ? [order.struck ?? order.writer()] : [blame.step, blame.other]).flatMap(
     (step) => step ?? [],

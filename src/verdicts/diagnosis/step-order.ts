@@ -25,12 +25,14 @@ export class StepOrder {
   readonly #polled: ReadonlySet<string>
   readonly #rolledBack: ReadonlySet<TrailStep>
 
-  constructor(evidence: Evidence) {
+  /** `isOfInput` tells a mark from digits that an id has by chance. */
+  constructor(evidence: Evidence, isOfInput: (mark: string) => boolean) {
     const { steps, healthy, differences } = evidence
     const last = steps.findLast(({ isStruck }) => isStruck)
     const struck = steps.filter(({ isStruck, site }) => isStruck && site === last!.site)
     const [first] = differences
-    const named = first?.inputs.length ? marksIn([...first.inputs, ...first.item.values()].join()) : []
+    const found = first?.inputs.length ? marksIn([...first.inputs, ...first.item.values()].join()) : []
+    const named = found.filter((mark) => isOfInput(mark) || steps.some(({ marks }) => marks.includes(mark)))
     this.#evidence = evidence
     this.#rolledBack = rolledBack(evidence)
     this.struck = struck.find(({ marks }) => overlap(marks, named)) ?? struck[0]

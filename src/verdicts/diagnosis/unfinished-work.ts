@@ -6,6 +6,7 @@ import type { StepOrder } from './step-order.ts'
 
 /** A step that follows another within this time is taken to be its consequence. */
 const PROMPT_US = 100_000
+const STEP_US_MAX = 1_000_000
 /** No shorter wait is called a timeout. If a client may commit on a timer, the wait must outlast the usual 5 s of that. */
 const WAIT_US_MIN = { promptCommits: 500_000, timedCommits: 6_000_000 }
 
@@ -105,7 +106,10 @@ export class UnfinishedWork {
 
   /** The effect of a later input, which has begun and ended while the hurt one was being worked on. */
   #overtaking(): TrailStep | undefined {
-    const begun = this.held ?? this.#own.find(({ kind }) => kind !== 'receive' && kind !== 'done')
+    // A step that names only the entity may belong to an earlier event.
+    const isOfInput = ({ kind, marks }: TrailStep) =>
+      kind !== 'receive' && kind !== 'done' && marks.length >= this.#order.hurt.length
+    const begun = this.held ?? this.#own.find(isOfInput)
     if (begun === undefined || isResponse(this.done) || !this.#isCauseOfDone('overtake')) return undefined
     return this.#finishedOthers().findLast((step) => this.#before.indexOf(step) > this.#before.indexOf(begun))
   }
@@ -113,7 +117,12 @@ export class UnfinishedWork {
   /** Under other faults, the commit must follow an effect at once. Otherwise a client's timer explains it as well. */
   #isCauseOfDone(disturbance: Evidence['disturbance']): boolean {
     const last = this.#before.findLast((step) => isEffect(step) && !this.#isOpen(step))
-    const isPrompt = last?.arrivedUs !== undefined && this.done.atUs - last.arrivedUs < PROMPT_US
+    if (last === undefined) return false
+    // In real time, only the beginning of a step is known. A commit may then also have left while a later input's effect was open.
+    const isPrompt =
+      last.arrivedUs === undefined
+        ? disturbance === 'backlog' && this.done.atUs - last.atUs < STEP_US_MAX
+        : this.done.atUs - last.arrivedUs < PROMPT_US
     return this.#evidence.disturbance === disturbance || isPrompt
   }
 

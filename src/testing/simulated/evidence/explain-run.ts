@@ -20,7 +20,7 @@ import type { RunStep } from './run-trail.ts'
 
 const disturbances: Readonly<Record<string, Disturbance>> = {
   'process-kill': 'kill',
-  'clean-restart': 'kill',
+  'clean-restart': 'stop',
   'refused-call': 'error',
   'database-restart': 'error',
   'lost-call': 'doubt',
@@ -95,16 +95,26 @@ function ofStandstill({ about, explanation }: Violation, evidence: Evidence): Pa
 
 /** Of several faults, the last one counts. */
 function disturbanceOf({ faults, application }: Plan): Disturbance {
-  const { oddInput, isFirstDeployment, slowTable } = application!
+  const { oddInput, isFirstDeployment, slowTable, burst, backlog } = application!
+  const outage = outageIn(faults)
+  if (outage !== undefined) return outage.isSilent === true ? 'kill' : 'outage'
+  if (burst === 'at-fault') return 'overtake'
   const known = faults.flatMap(({ strike }) => disturbances[strike.kind] ?? []).at(-1)
+  if (known === 'kill' && backlog !== undefined) return 'backlog'
   if (faults.length > 0) return known ?? 'broker'
   if (oddInput !== undefined) return oddInput.kind === 'twice' ? 'twice' : 'garbage'
   if (slowTable !== undefined) return 'delay'
   return isFirstDeployment === true ? 'no-offsets' : 'race'
 }
 
-/** An error of Kafka is injected at a broker, so only its response shows which step it has struck. */
+function outageIn(faults: Plan['faults']) {
+  return faults.map(({ strike }) => strike).find((strike) => strike.kind === 'outage')
+}
+
+/** An error of Kafka is injected at a broker, so only its response, or the lack of one, shows which step it has struck. */
 function withRefusal(steps: readonly RunStep[], { faults }: Plan): readonly RunStep[] {
+  if (outageIn(faults)?.isSilent === true)
+    return steps.map((step) => (step.isUnanswered ? { ...step, isStruck: true, fate: 'dropped' } : step))
   const { trigger, strike } = faults.at(-1) ?? {}
   if (strike?.kind !== 'error' || trigger?.on !== 'request') return steps
   const kind = trigger.api === apis.produce.key ? 'send' : 'done'

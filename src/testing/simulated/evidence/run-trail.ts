@@ -21,6 +21,8 @@ type Instance = Pick<Party, 'name' | 'process'>
 
 export interface RunStep extends TrailStep {
   readonly origin: Origin | undefined
+  /** Set for a send that has reached its broker, and has got no response. */
+  readonly isUnanswered?: boolean | undefined
 }
 
 interface Noted extends Pick<Step, 'process' | 'instance' | 'name'> {
@@ -33,6 +35,7 @@ interface Noted extends Pick<Step, 'process' | 'instance' | 'name'> {
   fate?: TrailStep['fate']
   isStruck?: boolean
   isAbort?: boolean
+  isUnanswered?: boolean
   arrivedUs?: number
 }
 
@@ -77,7 +80,8 @@ export class RunTrail {
       origin: origin ?? currentOrigin(),
       texts: () => [text?.() ?? step.target ?? ''],
     })
-    if (verdict !== undefined) Object.assign(noted, { isStruck: true, fate: verdict.isRefused ? 'failed' : 'dropped' })
+    const isRefusedAtOnce = verdict?.isRefused === true && !verdict.heldMs
+    if (verdict !== undefined) Object.assign(noted, { isStruck: true, fate: isRefusedAtOnce ? 'failed' : 'dropped' })
     if (this.#noted.length < STEPS_MAX) getOrInsert(this.#open, key, () => []).push(noted)
   }
 
@@ -128,7 +132,7 @@ export class RunTrail {
       ApiVersionsRequest: ({ body }) => this.clientNames.add(body.clientSoftwareName),
       ProduceRequest: (fact) => {
         if (instanceOf(fact) !== undefined) this.acks.add(fact.body.acks)
-        arrive(fact, 'send', { target: topicsIn(fact, model) })
+        arrive(fact, 'send', { target: topicsIn(fact, model), isUnanswered: fact.body.acks !== 0 })
       },
       OffsetCommitRequest: commits('commit'),
       TxnOffsetCommitRequest: commits('send-offsets'),
@@ -136,7 +140,9 @@ export class RunTrail {
       Response: ({ request, body }) => {
         this.refusedCommits.note(request.api.name, body)
         const noted = this.#ofRequests.get(request)
-        if (noted !== undefined && firstError(body) !== errorCode.NONE) noted.fate = 'failed'
+        if (noted === undefined) return
+        noted.isUnanswered = false
+        if (firstError(body) !== errorCode.NONE) noted.fate = 'failed'
       },
       Fetched: (fact) => {
         const instance = instanceOf(fact)
@@ -152,7 +158,7 @@ export class RunTrail {
   /** `reads` are the sites that change nothing. Only its request names the topic of a send, so one that never left gets `topic`. */
   steps(reads: ReadonlySet<string>, topic?: string): readonly RunStep[] {
     const taken = this.#noted.flatMap((noted) => {
-      const { step, atUs, arrivedUs, instance: who, process, fate, isStruck, texts = () => [''] } = noted
+      const { step, atUs, arrivedUs, instance: who, process, fate, isStruck, isUnanswered, texts = () => [''] } = noted
       const target =
         step === 'effect'
           ? noted.target && routeOf(noted.target)
@@ -175,6 +181,7 @@ export class RunTrail {
         kind: kindOf(noted, reads.has(site)),
         fate,
         isStruck,
+        isUnanswered,
         origin,
       }
       return texts().map((text) => ({ ...common, marks: marksIn(text) }))
