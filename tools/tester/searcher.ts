@@ -27,11 +27,11 @@ type Child = RemoteProcess<{ search(task: Task): Promise<Search> }>
 const SEARCH_MS_MAX = 1_200_000
 
 export class Searcher {
-  readonly #settings: Pick<Task, 'mode' | 'checkout'>
+  readonly #settings: Pick<Task, 'mode' | 'checkout' | 'options'>
   #child: Child | undefined
 
-  constructor(mode: Mode, checkout = root) {
-    this.#settings = { mode, checkout }
+  constructor(mode: Mode, checkout = root, options: Task['options'] = []) {
+    this.#settings = { mode, checkout, options }
   }
 
   /** Calls must not overlap. */

@@ -47,7 +47,7 @@ export async function searchInRealTime(task: Task): Promise<Search> {
     damage = await lastingDamage(task, servers, this.cluster).finally(() => close.call(this))
   }
   try {
-    const args = ['chaos', ...(await roundOptions(task)), ...(await serviceArguments(task, servers))]
+    const args = ['chaos', ...task.options, ...(await roundOptions(task)), ...(await serviceArguments(task, servers))]
     await samsaProgram(args, () => undefined).parseAsync(args, { from: 'user' })
   } finally {
     prototype.close = close

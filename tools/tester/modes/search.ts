@@ -35,6 +35,8 @@ export interface Task {
   readonly checkout: string
   /** Keys of `effectFaults`. */
   readonly faults: readonly string[]
+  /** For real time, such as `--outage=2s`. */
+  readonly options: readonly string[]
 }
 
 export interface Search {

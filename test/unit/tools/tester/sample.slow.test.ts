@@ -7,15 +7,15 @@ import { withoutPostgres } from '../../../support/processes/postgres.ts'
 
 /** The indexes of small services, of which half are right. */
 const samples = [
-  ['simulated', [0, 3, 15, 20]],
-  ['real-time', [3, 62]],
+  ['simulated', [102, 103, 106, 121]],
+  ['real-time', [86, 103]],
 ] as const
 
 test.concurrent.for(samples)('the %s verdicts agree with the oracle', async ([mode, indexes], context) => {
   const { skip, expect, onTestFinished } = context
   skip(...withoutPostgres)
   skip(mode === 'real-time' && process.platform === 'win32', 'the service is started with env')
-  const searcher = new Searcher(mode)
+  const searcher = new Searcher(mode, undefined, ['--outage=2s'])
   onTestFinished(() => searcher.close())
   for (const index of indexes) {
     const { problems, unjudged, misdiagnosed, folder } = await searcher.search(drawServices(1, index + 1, mode)[index]!)
