@@ -100,6 +100,27 @@ describe('with PostgreSQL', { timeout: 120_000 }, () => {
     const { scope } = await running('UPDATE stock SET units = 1 WHERE false')
     expect(scope.doubts).toEqual([expect.stringContaining('app: db UPDATE stock never changes anything')])
   })
+
+  test('a restart of the database shows a listener that is not renewed', async ({ skip }) => {
+    skip(...withoutPostgres)
+    const service = (onReconnect: string) => `${POOL}pool.on('error', () => {})
+    const flush = () => pool.query('DELETE FROM mails RETURNING key').then(({ rows }) => Promise.all(rows.map(({ key }) => send('out', key))))
+    async function listen(statement) {
+      const client = await pool.connect()
+      client.on('notification', () => flush().catch(() => {}))
+      client.once('error', () => setTimeout(listen, 5000, '${onReconnect}')).on('error', () => {})
+      await client.query(statement)
+    }
+    const store = (id) => pool.query('INSERT INTO mails VALUES ($1) ON CONFLICT DO NOTHING', [id]).then(() => pool.query('NOTIFY mails'))
+    listen('LISTEN mails').then(() => consume('orders', store))`
+    const verdictOn = async (onReconnect: string) => {
+      const databases = "databases: { db: { kind: 'postgres', schema: 'CREATE TABLE mails (key text PRIMARY KEY)' } }"
+      const { tryCell } = await searched(service(onReconnect), `${databases}, compare: { outageMs: 0 }`)
+      return await tryCell('app: db, all requests, close')
+    }
+    expect(await verdictOn('SELECT 1')).toBe('LOST: the topic out')
+    expect(await verdictOn('LISTEN mails')).toBe('passed')
+  })
 })
 
 describe('without a database', { timeout: 60_000 }, () => {

@@ -159,7 +159,7 @@ const shapeOf = ({ workloads }: Catalog, isExtended: boolean): Check =>
         slowTable: optional(text),
         racing: optional(text),
         isBetweenEvents: optional(trueOrFalse),
-        burst: optional(oneOf('at-start', 'at-fault')),
+        burst: optional(oneOf('at-start', 'at-fault', 'after-fault')),
         backlog: optional(integer(1, planLimits.backlog)),
         timerMs: optional(integer(0, 2 * planLimits.lastingMs, MILLISECONDS)),
         cell: optional(integer(1, INT_MAX)),

@@ -159,10 +159,10 @@ export interface PlannedApplication {
    */
   readonly isBetweenEvents?: boolean
   /**
-   * All inputs come at once, or with `at-fault` those that are left when a step triggers a fault. Steps are counted from the first
-   * input. Default: they come in overlapping rounds.
+   * All inputs come at once. Or they come one at a time until a step triggers a fault, and the rest then or a minute later. Steps are
+   * counted from the first input. Default: they come in overlapping rounds.
    */
-  readonly burst?: 'at-start' | 'at-fault'
+  readonly burst?: 'at-start' | 'at-fault' | 'after-fault'
   /** About how many inputs come then. They are there before the processes start. Default: as few as in any other run. */
   readonly backlog?: number
   /** For how many milliseconds more the run goes on after its work and its faults, so that slow timers fire. Default: 0. */

@@ -28,17 +28,20 @@ export function tableOf(report: ChaosReport): SiteTable | undefined {
     .sort((a, b) => order.get(a.site)! - order.get(b.site)!)
 }
 
-/** A bound counts only if a cell has tried it. */
+/** A bound counts only as far as a cell has tried it. */
 export function boundsOf(report: ChaosReport): Bounds | undefined {
-  const { bounds } = report.search ?? {}
-  const tried = new Set(inState(resultsBySeed(report), 'passed', 'failed').map(({ fault }) => fault))
-  return (
-    bounds && {
-      ...bounds,
-      outageMs: tried.has('outage') ? bounds.outageMs : 0,
-      backlogRecords: tried.has('backlog') ? bounds.backlogRecords : 0,
-    }
+  const { bounds, cells = [] } = report.search ?? {}
+  if (bounds === undefined) return undefined
+  const results = resultsBySeed(report)
+  const tried = cells.filter((_, index) => ['passed', 'failed'].includes(results[index]!.state))
+  const outagesMs = tried.flatMap(({ chain }) =>
+    chain.flatMap(({ strike }) => (strike.kind === 'outage' ? strike.forMs : [])),
   )
+  return {
+    ...bounds,
+    outageMs: Math.min(bounds.outageMs, Math.max(0, ...outagesMs)),
+    backlogRecords: tried.some(({ fault }) => fault === 'backlog') ? bounds.backlogRecords : 0,
+  }
 }
 
 /** What keeps a campaign from being complete, or undefined. A strict shard answers only for its own cells. */

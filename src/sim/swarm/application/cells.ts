@@ -13,7 +13,7 @@ import type { Strike } from '../../faults/kinds/table.ts'
 import { RESPOND, type RequestStep } from '../../faults/step.ts'
 import { afterMs, beside, type Chain } from '../faults/chain.ts'
 import { backlogChains, heldAndKilled, kill, stoppedAt } from './busy-cells.ts'
-import { outageChains } from './outage-cells.ts'
+import { outageChains, restartCell } from './outage-cells.ts'
 import { type ApplicationProfile, bareCell, type PlannedCell, processFaults, type SiteSearch } from './profile.ts'
 import type { GapSite, RequestSite, Sites, StepSite, StepTrigger } from './sites.ts'
 
@@ -52,6 +52,7 @@ export function cellsOf(sites: Sites, profile: ApplicationProfile): Omit<SiteSea
     ...inputCells(sites, profile),
     ...(profile.fedTables ?? []).flatMap(rowCells),
     ...sites.steps.flatMap((site) => stepCells(site, sites, profile)),
+    ...sites.steps.flatMap((site) => databaseCells(site, sites, profile)),
     ...(sites.gaps ?? []).flatMap((site) => gapCells(site, profile)),
     ...sites.requests
       .flatMap(requestCells)
@@ -139,6 +140,13 @@ function stepCells(at: StepSite, sites: Sites, profile: ApplicationProfile): rea
         reason: exclusionOf(chain, before.process, profile),
       }
     })
+}
+
+/** A restart loses the calls of the process, so it is ruled out with those. */
+function databaseCells(at: StepSite, sites: Sites, profile: ApplicationProfile): readonly Candidate[] {
+  const cell = restartCell(at, sites)
+  const lost: Chain = [{ trigger: at.before, strike: { kind: 'lost-call' } }]
+  return cell === undefined ? [] : [{ cell, reason: exclusionOf(lost, at.before.process, profile) }]
 }
 
 /** Slow timers fire during an outage. And only they show the loss of what a process has kept in memory when an input was done. */

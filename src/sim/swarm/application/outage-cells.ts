@@ -4,10 +4,12 @@ import { type SiteFault, stepOfSite } from '../../../verdicts/sites/site-table.t
 import { planLimits } from '../../checks/limits.ts'
 import { afterMs, type Chain } from '../faults/chain.ts'
 import { kill } from './busy-cells.ts'
+import type { PlannedCell } from './profile.ts'
 import type { Sites, StepSite } from './sites.ts'
 
 /** For the sites that do not stand for their dependency. */
 const SHORT_MS = 120_000
+const RESTART_MS = 2000
 
 /**
  * An outage fails all passes through a site, so the first one gets it. A hang ends with a kill, because a client may still hold what
@@ -27,6 +29,20 @@ export function outageChains(at: StepSite, { steps, outageMs }: Sites): Partial<
     { trigger: afterMs(hangMs), client, strike: kill },
   ]
   return { outage: [{ trigger, strike }], hang }
+}
+
+/** The database restarts during the first input. The others come much later, and show whether the service is as it was before. */
+export function restartCell(at: StepSite, { steps }: Sites): PlannedCell | undefined {
+  const { first: trigger, access, timerMs } = at
+  if (trigger === undefined || access === undefined || timerMs !== undefined || !standsForDependency(at, steps))
+    return undefined
+  const database = trigger.name!.split(' ', 1)[0]!
+  return {
+    site: `${trigger.process}: ${database}, all requests`,
+    fault: 'close',
+    chain: [{ trigger, strike: { kind: 'database-restart', database, downMs: RESTART_MS } }],
+    input: { burst: 'after-fault' },
+  }
 }
 
 /** The statements of a process share the timeouts of its pool, so one of them stands for a database: a write, if there is one. */

@@ -53,6 +53,8 @@ const SERIAL = { commitMs: 10_000, totalMs: 120_000, pauseMs: 300, pauseWithinMs
 const ENTITY_MS = { first: 180_000, later: 1000 }
 /** The last fetch of a paused process has returned empty by then, so only a new owner gets later records. */
 const FETCH_OVER_MS = 6000
+/** A service has noticed a closed connection by then, and has opened a new one. */
+const RECONNECTED_MS = 65_000
 /** Faults may keep the inputs from being sent until they are healed. */
 const FEEDING_MS_MAX = 600_000
 const BACKLOG_MS = { eachInput: 20_000, stuck: 120_000, poll: 2000 }
@@ -229,12 +231,14 @@ export function feedingOf({
   burst,
   backlog,
 }: Partial<PlannedApplication> = {}): FeedOptions {
-  const pace = racing !== undefined || isBetweenEvents || burst === 'at-fault' ? 'serial' : burst && 'at-once'
+  const isSerial = racing !== undefined || isBetweenEvents || burst !== undefined
+  const pace = burst === 'at-start' ? 'at-once' : isSerial ? 'serial' : undefined
   return {
     isImmediate: isFirstDeployment || backlog !== undefined,
     oddInput,
     slowTable,
     pace,
     ...(isBetweenEvents && { restAfterMs: FETCH_OVER_MS }),
+    ...(burst === 'after-fault' && { restAfterMs: RECONNECTED_MS }),
   }
 }
