@@ -95,13 +95,26 @@ test.for<[string, string, number, RegExp]>([
   ],
   ['dual-write fails-repeats', 'lost-response', 0, /PASSED 1 of 1/],
   ['outbox', 'kill-after-dependency', 0, /PASSED 2 of 2/],
+  ['outbox times-out', 'hang-output', 10, /LOST records in orders/],
   ['no-key', 'lost-response', 10, /DOUBLED rows in db.orders/],
 ])('a route with the trait "%s" in the round %s exits with %i', async ([trait, round, code, said], { skip }) => {
   if (trait !== 'outbox' && trait !== 'dual-write') skip(...onlyThorough)
   const own = await freePort()
   const args = ['--request', `POST http://127.0.0.1:${own}/orders`, '--output', 'orders', '--dependency', `db=${url}`]
   await expectRun(
-    [...args, '--only', round, '--', 'env', 'DB={db}', `PORT=${own}`, ...shop, 'api', ...trait.split(' ')],
+    [
+      ...args,
+      '--outage=5s',
+      '--only',
+      round,
+      '--',
+      'env',
+      'DB={db}',
+      `PORT=${own}`,
+      ...shop,
+      'api',
+      ...trait.split(' '),
+    ],
     code,
     said,
   )

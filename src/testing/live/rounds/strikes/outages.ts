@@ -26,15 +26,18 @@ export async function lackReplicas(round: Round): Promise<void> {
   const options = { of: 'refusal', isLasting: true, error, onTaken, onSprung: () => progress.begin() } as const
   if (!(await round.trap(`it gets ${error}`, { kind: 'error', api: 'Produce', error }, options))) return
   await outlast(round, progress, 1)
-  if (retriedMs > RETRIED_SHARE * test.outageMs) program.outwaitedTopics.add(round.planned.at!.subject)
+  // The relay of an outbox may have stopped waiting for its client, and no commit would show that.
+  if (retriedMs > RETRIED_SHARE * test.outageMs && !progress.hasCommittedAny)
+    program.outwaitedTopics.add(round.planned.at!.subject)
 }
 
-/** The held requests are never executed. Their connections close at the end. */
+/** The held requests are never executed. The process is killed at the end, because its client would send them again. */
 export async function hang(round: Round): Promise<void> {
   const progress = new Progress(round)
   const options = { of: 'request', isLasting: true, onSprung: () => progress.begin() } as const
-  if (await round.trap('it gets no response', heldFault(round, round.service.test.outageMs), options))
-    await outlast(round, progress, 1)
+  if (!(await round.trap('it gets no response', heldFault(round, round.service.test.outageMs), options))) return
+  await outlast(round, progress, 1)
+  if (!progress.isDone) round.program.processes.kill(true)
 }
 
 export async function takeDown(round: Round): Promise<void> {

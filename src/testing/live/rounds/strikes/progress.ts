@@ -37,6 +37,10 @@ export class Progress {
     return (this.#hasCommitted || this.#round.program.settings.routes.length > 0) && this.#mayLack
   }
 
+  get hasCommittedAny(): boolean {
+    return this.#inputs.some(this.#round.service.effects.isCommitted)
+  }
+
   /** Whether all inputs are done or parked in spite of the fault. */
   get isDone(): boolean {
     return this.#inputs.every(this.#round.service.effects.isCommitted) && !this.#mayLack
@@ -61,8 +65,7 @@ export class Progress {
   }
 
   get #mayLack(): boolean {
-    const { isCommitted, judge } = this.#round.service.effects
-    return this.#early.length > 0 || (this.#inputs.some(isCommitted) && !judge.hasExactTotals)
+    return this.#early.length > 0 || (this.hasCommittedAny && !this.#round.service.effects.judge.hasExactTotals)
   }
 
   get #now() {

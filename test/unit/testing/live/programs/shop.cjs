@@ -58,7 +58,7 @@ async function serve() {
   }).listen(process.env.PORT, '127.0.0.1')
   const publish = async () => {
     for (const { id } of (await pool.query("SELECT id FROM orders WHERE status = 'new'")).rows) {
-      await send('orders', id)
+      await Promise.race([send('orders', id), ...(is('times-out') ? [sleep(2000)] : [])])
       await pool.query("UPDATE orders SET status = 'sent' WHERE id = $1", [id])
     }
   }
