@@ -49,13 +49,13 @@ export function damageIn(state: EndState, { steps, asksPrice }: Design): readonl
     .map((json) => JSON.parse(json) as OrderEvent)
     .map((event) => ({ ...event, amount: event.amount * (asksPrice ? PRICE : 1) }))
   return steps.flatMap((step) => {
-    const { right, target, isRelayed } = kindOf(step)
+    const { right, target, isRelayed, mayWait } = kindOf(step)
     const real = contentOf(step, state)
     const differences = right(events).map((pairs) => differenceOf(real, pairs))
     const what =
       (differences.includes(undefined) ? undefined : differences[0]) ??
       (target === 'table' ? undefined : disorderIn(real, events)) ??
-      (isRelayed && differenceOf(rowsOf(step, state), []))
+      (isRelayed && !mayWait ? differenceOf(rowsOf(step, state), []) : undefined)
     return what === undefined ? [] : { place: step.place, what }
   })
 }
@@ -66,7 +66,7 @@ function rowsOf(step: Step, { rows }: EndState): readonly Pair[] {
 
 /** Without the repeats that are allowed. A repeat with another value is none. */
 function contentOf(step: Step, state: EndState): readonly Pair[] {
-  const { target } = kindOf(step)
+  const { target, mayWait } = kindOf(step)
   if (target === 'table') return rowsOf(step, state)
   const messages =
     target === 'topic'
@@ -76,7 +76,9 @@ function contentOf(step: Step, state: EndState): readonly Pair[] {
     const { ref, [step.column]: value } = JSON.parse(body)
     return [JSON.stringify([key ?? index, ref, value]), [ref, value]]
   })
-  return [...new Map(entries).values()]
+  const sent = [...new Map(entries).values()]
+  const waiting = mayWait ? rowsOf(step, state).filter(([ref]) => !sent.some(([other]) => other === ref)) : []
+  return [...sent, ...waiting]
 }
 
 function differenceOf(real: readonly Pair[], right: readonly Pair[]): string | undefined {

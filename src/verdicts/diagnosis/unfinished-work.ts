@@ -21,20 +21,21 @@ export class UnfinishedWork {
   /** The steps of that incarnation before `done`. */
   readonly #before: readonly TrailStep[]
 
-  /** Returns undefined if nothing has declared the hurt input done, or only an incarnation that has not worked on it. */
+  /** Returns undefined if nothing has declared the hurt input done, or only a later incarnation. */
   static of(evidence: Evidence, order: StepOrder, effect: TrailStep): UnfinishedWork | undefined {
     const { steps } = evidence
     const isDone = ({ kind, fate, process }: TrailStep) => kind === 'done' && !fate && process === effect.process
     const covers = (step: TrailStep) => isDone(step) && order.isOfHurt(step)
-    const exitAt = steps.indexOf(order.after.find(({ kind }) => kind === 'exit')!)
-    const [own, later] = exitAt < 0 ? [steps, []] : [steps.slice(0, exitAt), steps.slice(exitAt)]
-    const isLater = order.struck === undefined || later.some((step) => step.kind !== 'done' && order.isOfHurt(step))
-    const last = isLater ? steps : own
-    const sinceFault = order.struck ? last.slice(steps.indexOf(order.struck)) : last
-    const done =
-      (order.struck && sinceFault.find(covers)) ??
-      last.findLast(covers) ??
+    const { struck, after } = order
+    const exitAt = struck === undefined ? -1 : after.findIndex(({ kind }) => kind === 'exit')
+    const [sinceFault, later] =
+      exitAt < 0 ? [struck ? after : steps, []] : [after.slice(0, exitAt), after.slice(exitAt)]
+    // If the input has come again, then an earlier commit, or a response without marks, was that of another input.
+    const hasComeAgain = later.some((step) => step.kind !== 'done' && order.isOfHurt(step))
+    const unproven = () =>
+      steps.slice(0, steps.length - later.length).findLast(covers) ??
       sinceFault.find((step) => isDone(step) && step.marks.length === 0)
+    const done = (struck && sinceFault.find(covers)) ?? (hasComeAgain ? undefined : unproven())
     if (done === undefined) return undefined
     const earlier = steps.slice(0, steps.indexOf(done))
     const exit = earlier.findLastIndex(({ kind, process }) => kind === 'exit' && process === done.process)

@@ -19,6 +19,8 @@ interface StepKind {
   readonly target: 'table' | 'topic' | 'route'
   /** Set if it reaches a topic through a table. */
   readonly isRelayed?: true
+  /** Set if a run may end before its job, so that a row that still waits counts as sent. */
+  readonly mayWait?: true
   /** Set if a repeat has an effect. */
   readonly needsInbox?: true
   /** Set if the end state need not show that it was left out for an input. */
@@ -200,6 +202,7 @@ export const stepKinds: Readonly<Record<string, StepKind>> = {
   export: {
     target: 'topic',
     isRelayed: true,
+    mayWait: true,
     where: 'NOT is_sent',
     code({ sql }) {
       sql.create('id serial PRIMARY KEY, ref text UNIQUE, subject text, VALUE int, is_sent boolean DEFAULT false')

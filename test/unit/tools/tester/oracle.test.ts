@@ -36,6 +36,12 @@ test('a request may be repeated only with its idempotency key', () => {
   expect(after(null, null, null)).toBe('has an extra a = 10')
 })
 
+test('a row may still wait for a slow job, but not for a relay', () => {
+  const state = { records: { out: [bodyOf('a')] }, rows: [{ place: 'out', ref: 'b', value: '10' }] }
+  expect([damageOf('export', state), damageOf('outbox', state)]).toEqual([undefined, 'lacks b = 10'])
+  expect(damageOf('export', { ...state, rows: [] })).toBe('lacks b = 10')
+})
+
 test('a total has each input once', () => {
   const after = (value: string) => damageOf('add-to-total', { rows: [{ place: 'out', ref: 'all', value }] })
   expect(after('520')).toBeUndefined()

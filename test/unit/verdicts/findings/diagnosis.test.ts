@@ -83,6 +83,13 @@ test.for<readonly [string, string, Disturbance, string, string]>([
   ['early-commit send', 'lost invoices', 'kill', BOTH, 'insert1 send1? commit1 insert2 exit insert2 send2'],
   ['dual-write insert', 'lost invoices', 'kill', BOTH, 'insert1 send1? exit insert1 commit1'],
   ['dual-write insert', 'lost invoices', 'kill', 'insert1 send1 respond1', 'insert1 send1? insert1 respond1 exit'],
+  [
+    'dual-write insert',
+    'lost invoices',
+    'kill',
+    'insert1 send1 respond',
+    'insert1 send1? insert2 send2 respond exit insert1 respond',
+  ],
   ['dual-write insert', 'lost invoices', 'error', BOTH, 'insert1 send1! insert1 insert2 send2 commit1'],
   ['swallowed-error send', 'lost invoices', 'error', BOTH, 'insert1 send1! insert2 send2 commit1'],
   ['swallowed-error send', 'lost invoices', 'error', BOTH, 'insert1 send! insert1 send! insert1 send! commit1'],
@@ -147,6 +154,13 @@ test.for<readonly [string, string, Disturbance, string, string]>([
   ['a consumer still fetches', 'stuck', 'error', BOTH, 'insert1 send1!'],
   ['a handler may hang', 'stuck', 'error', BOTH, 'insert1 send1! silence'],
   ['nothing has committed the input', 'lost invoices', 'kill', BOTH, 'insert1 send1? exit'],
+  [
+    'only a later process has seen the input',
+    'lost invoices',
+    'stop',
+    'insert1 send1 respond',
+    'send2? exit insert1 respond',
+  ],
   ['the effect had succeeded', 'lost invoices', 'kill', BOTH, 'insert1 send1 commit1* exit'],
   [
     'a new process skips the input',
