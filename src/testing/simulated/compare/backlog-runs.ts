@@ -34,8 +34,9 @@ export async function backlogBaseline(
   const mayLag = quietMs === 0 || busyMs + timerMs >= LAGGING_MS
   if (mayLag && atOnce !== undefined && compare(expectation, atOnce).differences.some(({ kind }) => kind === 'lost'))
     return 'the service works in the background, and has not finished a backlog when a healthy run ends'
-  // The usual runs report what they cannot judge.
-  return { ...baseline, expectation: { ...expectation, scope: usual.expectation.scope } }
+  // The usual runs say what cannot be judged, and how the service behaves. A backlog may stall it even without a fault.
+  const { commitsAll, keepsConsuming } = usual
+  return { ...baseline, commitsAll, keepsConsuming, expectation: { ...expectation, scope: usual.expectation.scope } }
 }
 
 /** The share of the inputs that the place mentions. NaN if it is not compared. */
