@@ -130,3 +130,18 @@ describe('a slow timer', { timeout: 120_000 }, () => {
     expect(await unjudgedIn(`setInterval(() => {}, 2 ** 30)\n${right}`)).toEqual([])
   })
 })
+
+test('a service that drops duplicates must still know them after a restart', { timeout: 120_000 }, async () => {
+  const line = '{"key": "o-{entity}", "value": {"id": "o-{entity}"}}\n'
+  const handler = `async ({ message: { key, value } }) => {
+    if (!seen.has(String(key))) await producer.send({ topic: 'invoices', messages: [{ key, value }] })
+    seen.add(String(key))
+  }`
+  const verdictOn = async (service: string) => {
+    const tryCell = await searched(`const seen = new Set()\n${service}`, { ...short, sample: line + line })
+    return await tryCell('billing: commit offsets (before event 2), kill-after')
+  }
+  const service = running(`{ eachMessage: ${handler} }`)
+  expect(await verdictOn(service)).toBe('DOUBLED: the topic invoices')
+  expect(await verdictOn(service.replace('seen.add', 'String'))).toBe('passed')
+})

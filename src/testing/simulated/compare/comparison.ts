@@ -12,6 +12,7 @@ import type { TrailStep } from '../../../verdicts/diagnosis/evidence.ts'
 import { damageOf, damagesOf, type Writers } from '../../../verdicts/findings/damage.ts'
 import type { Difference } from '../../../verdicts/judge/difference.ts'
 import { type Comparison, compare } from '../../../verdicts/judge/differences.ts'
+import { passedDuplicates } from '../../../verdicts/judge/duplicates.ts'
 import { withParkingTopics } from '../../../verdicts/judge/excuses.ts'
 import type { Expectation } from '../../../verdicts/judge/expectation.ts'
 import { covers, stillUnjudged } from '../../../verdicts/judge/unjudged.ts'
@@ -313,7 +314,7 @@ export class RunComparison {
     )
     const differences = isBlocked
       ? comparison.differences.filter(isShort)
-      : this.#unaccepted(comparison.differences, baseline)
+      : this.#unaccepted([...comparison.differences, ...this.#passedDuplicates(comparison, expectation)], baseline)
     const unjudged = [
       ...comparison.unjudged,
       ...requeued.map((name) => ({ name, reason: 'the service writes to this input topic only after a fault' })),
@@ -324,6 +325,15 @@ export class RunComparison {
       warnings: [...comparison.warnings, ...warnings],
       unjudged: stillUnjudged(unjudged, expectation.options),
     }
+  }
+
+  /** After a kill between two events, no input is delivered again. Only the relay of an outbox could then repeat a record. */
+  #passedDuplicates({ repeats }: Comparison, expectation: Expectation): readonly Difference[] {
+    const { run, databases } = this.#options
+    const { application, faults } = run.plan
+    const isAfterCommit = faults.every(({ trigger }) => trigger.on === 'step' && trigger.when === 'after')
+    const isClean = application?.isBetweenEvents === true && isAfterCommit && databases.length === 0
+    return isClean ? passedDuplicates(repeats, expectation) : []
   }
 
   /** What is missing because inputs still wait is no loss, so an accepted loss does not cover it. */
