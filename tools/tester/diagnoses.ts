@@ -23,7 +23,8 @@ const expected: Readonly<Record<string, readonly [Culprit, ...mistakes: string[]
   'swallowed-error': [flawed, 'swallowed-error'],
   // If the database refuses its connections, no step shows the retries.
   'gives-up': [flawed, 'exhausted-retries', 'swallowed-error'],
-  'ignored-timeout': [flawed, 'ignored-timeout'],
+  // In an outage, kafkajs retries a send until the timeout ends, and no step shows whose retries those are.
+  'ignored-timeout': [flawed, 'ignored-timeout', 'exhausted-retries'],
   'mark-first': [() => ['set is_sent'], 'early-removal'],
   'whole-batch': [() => ['await commitAfter('], 'partial-batch'],
   'all-partitions': [() => ['await commitAfter('], 'partial-batch'],

@@ -147,7 +147,10 @@ function ofLoss(evidence: Evidence, order: StepOrder, step = order.missing()!): 
   const early = ofAbort(order) ?? ofEarlyEnd(order, step)
   if (early !== undefined) return early
   const refused = struck?.fate === 'failed' ? [struck.site] : []
-  const repeat = order.repeatWithout(step.process, [step.site, ...refused])
+  const again = order.repeatWithout(step.process, [step.site, ...refused])
+  // What follows the commit of an input belongs to a later event of its entity.
+  const doneAt = work === undefined ? -1 : order.after.indexOf(work.done)
+  const repeat = doneAt >= 0 && order.after.includes(again!, doneAt) ? undefined : again
   const isDoneByRepeat = repeat !== undefined && repeat.atUs <= (work?.done.atUs ?? 0)
   if (work?.held !== undefined && !isDoneByRepeat && !hasGoneOn(evidence, order)) return work.blame()
   const skipped = repeat && ofSkippedRepeat(order, repeat, step)

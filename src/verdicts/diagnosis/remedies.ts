@@ -32,7 +32,7 @@ const words: Readonly<Record<Mistake, (terms: Terms) => Words>> = {
   ],
   'exhausted-retries': ({ step, attempts, waitedUs, client, responds }) => [
     `${named(step)} failed ${attempts} times in ${seconds(waitedUs)}, and the service then gave it up and went on.`,
-    `An outage can outlast any number of retries, so do not go on after the last. ${responds ? FAIL_REQUEST : client.retry}`,
+    `An outage can outlast any number of retries and any timeout, so do not go on when they end. ${responds ? FAIL_REQUEST : client.retry}`,
   ],
   'ignored-timeout': ({ step, waitedUs, client, responds }) => [
     `${named(step)} had no result after ${seconds(waitedUs)}, and the service went on without it.`,

@@ -1,7 +1,7 @@
 /** Answers questions about the order of a failed run's steps, compared with that of a healthy run. */
 
 import { groupBy } from '../../world/maps.ts'
-import { type Evidence, isEffect, marksIn, overlap, stepName, type TrailStep, writersOf } from './evidence.ts'
+import { type Evidence, isEffect, marksIn, overlap, serverOf, stepName, type TrailStep, writersOf } from './evidence.ts'
 import { rolledBack } from './rollbacks.ts'
 
 /** A step that comes this much more often than usual is being retried without end. */
@@ -158,13 +158,13 @@ export class StepOrder {
   }
 
   /**
-   * Two writes of the hurt entity with an exit or a rollback between them, if their process reads no table that it writes. The value of
+   * Two writes of the hurt entity with an exit or a rollback between them, if their process reads from no server to which it writes. The value of
    * the second can then come only from its input and from memory.
    */
   writesFromMemory(write: TrailStep): readonly TrailStep[] | undefined {
     const own = this.#evidence.steps.filter(({ process }) => process === write.process)
-    const stored = new Set(own.filter(({ kind }) => kind === 'write').map(tableOf))
-    if (own.some((step) => step.kind === 'read' && stored.has(tableOf(step)) && !this.#polled.has(tableOf(step))))
+    const stored = new Set(own.filter(({ kind }) => kind === 'write').map(serverOf))
+    if (own.some((step) => step.kind === 'read' && stored.has(serverOf(step)) && !this.#polled.has(tableOf(step))))
       return undefined
     const all = own.filter(({ site }) => site === write.site)
     const writes =

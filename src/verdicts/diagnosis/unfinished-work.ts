@@ -31,7 +31,7 @@ export class UnfinishedWork {
     const [sinceFault, later] =
       exitAt < 0 ? [struck ? after : steps, []] : [after.slice(0, exitAt), after.slice(exitAt)]
     // If the input has come again, then an earlier commit, or a response without marks, was that of another input.
-    const hasComeAgain = later.some((step) => step.kind !== 'done' && order.isOfHurt(step))
+    const hasComeAgain = later.some((step) => step.kind !== 'done' && order.isOfHurt(step) && order.isRepeat(step))
     const unproven = () =>
       steps.slice(0, steps.length - later.length).findLast(covers) ??
       sinceFault.find((step) => isDone(step) && step.marks.length === 0)
