@@ -14,6 +14,7 @@ const timeOptions: Readonly<Record<string, readonly [unit: string, minMs: number
   'chaos --time': ['seconds', 1, HOUR_MS],
   'chaos --settle': ['seconds', 1, HOUR_MS],
   'chaos --patience': ['seconds', 1, HOUR_MS],
+  'chaos --outage': ['seconds', 1, HOUR_MS],
   'properties --time': ['seconds', 1, 1e9],
   'bench --seconds': ['seconds', 1, 10 * MINUTE_MS],
   'bench --minutes': ['minutes', 1, 100_000 * MINUTE_MS],
@@ -45,7 +46,7 @@ const others = [
   ...['bench run --start-at', 'consume --from', 'groups reset --to'],
   // A count, a rate or a name.
   ...['chaos --seeds', 'chaos --mutant', 'bench --repeats', 'bench --precision', 'bench --image', 'bench --client'],
-  'mirror --offset-lag-max',
+  ...['chaos --backlog', 'mirror --offset-lag-max'],
   // A fault as JSON.
   ...['up --fault', 'bench run --fault'],
 ]

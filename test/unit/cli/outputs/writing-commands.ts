@@ -71,6 +71,7 @@ export const inputs = [
     '--accepted',
     '--roster',
     '--services',
+    '--setup',
     '--sample',
     '--schema',
     '--key-schema',
