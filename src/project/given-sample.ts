@@ -23,3 +23,12 @@ export function sampleOptions(path: string, targets: readonly string[]): string 
   const options = targets.slice(0, CANDIDATES_MAX).map((target) => `\n  --sample ${asTyped(`${target}=${path}`)}`)
   return options.join('') + (targets.length > CANDIDATES_MAX ? `\n  and ${targets.length - CANDIDATES_MAX} more` : '')
 }
+
+/** samsa repeats a request that has got no response. A service that tells repeats by this header needs it in the sample. */
+export function idempotencyKeyAdvice(path: string, sample: string, code: string): string | undefined {
+  const header =
+    /['"]((?:x-)?idempotency-key)['"]/i.exec(code)?.[1] ??
+    (/\bidempotency_key\b.{0,80}\bHeader\(/.test(code) ? 'Idempotency-Key' : undefined)
+  if (header === undefined || /idempotency-key/i.test(sample)) return undefined
+  return `The code names the header ${header}, which ${path} lacks. If your clients send it, write each line as {"headers": {"${header}": "request-{n}"}, "value": BODY}.`
+}

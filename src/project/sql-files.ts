@@ -25,7 +25,21 @@ export function sqlIn(files: readonly string[]): readonly string[] {
     (path: string) => /\bCREATE TABLE\b/i.test(readText(path)),
   ]
   const chosen = all.filter(choices.find((fits) => all.some(fits)) ?? choices[0]!)
-  return chosen.sort((a, b) => collator.compare(orderOf(a), orderOf(b)))
+  return withoutSnapshots(chosen).sort((a, b) => collator.compare(orderOf(a), orderOf(b)))
+}
+
+/** Leaves out a file without a version, such as `schema.sql`, if the migrations beside it create all its tables too. */
+function withoutSnapshots(paths: readonly string[]): string[] {
+  const tablesOf = (path: string) =>
+    [...readText(path).matchAll(/\bCREATE TABLE (?:IF NOT EXISTS )?([\w."]+)/gi)].map(([, name]) => name!.toLowerCase())
+  const hasVersion = (path: string) => /(^|\/)V?\d[^/]*(\/[^/]*)?$/.test(path)
+  const snapshots = paths.filter((path) => !hasVersion(path) && /schema|structure|dump|init/i.test(basename(path)))
+  if (snapshots.length === 0) return [...paths]
+  const migrated = new Set(paths.filter(hasVersion).flatMap(tablesOf))
+  return paths.filter((path) => {
+    const tables = snapshots.includes(path) ? tablesOf(path) : []
+    return tables.length === 0 || !tables.every((name) => migrated.has(name))
+  })
 }
 
 /** Flyway goes by the version, whatever the folder, and runs the repeatable migrations last. `V1_1` follows `V1`. */

@@ -153,7 +153,12 @@ function renamingClause(lines: readonly (RenamedLine | undefined)[], { names }: 
     renamed.size > 0 && `each pass renames ${listed([...renamed])}${kept && `, but not ${kept}`}`,
     without > 0 && `no id was found in ${counted(without, 'record')}`,
   ]
-  return clauses.filter(Boolean).join('; ') + (kept || without > 0 ? ` (${names.renameIds} takes other fields)` : '')
+  const hint = kept
+    ? ` (${names.renameIds} takes other fields)`
+    : without > 0
+      ? ` (if there is one, name its field in ${names.renameIds})`
+      : ''
+  return clauses.filter(Boolean).join('; ') + hint
 }
 
 function listed(names: readonly string[]): string {

@@ -308,3 +308,37 @@ test.for([
   enterProject(manifest!, {})
   expect(() => readProject(undefined)).toThrow(reason)
 })
+
+function enterCopier(rest: string): void {
+  enterProject(
+    {},
+    {
+      'sample.jsonl': '{"value": {"id": "o-{n}"}}',
+      'index.js': `const kafka = new (require(${pathOfPackage('kafkajs')}).Kafka)({ brokers: ['localhost:9092'], logLevel: 0 })
+      const [producer, consumer] = [kafka.producer(), kafka.consumer({ groupId: 'g' })]
+      const send = (topic, value) => producer.connect().then(() => producer.send({ topic, messages: [{ value }] }))
+      consumer.subscribe({ topic: 'orders' }).then(() => consumer.run({ eachMessage: ({ message }) => handle(message.value) }))
+      ${rest}`,
+    },
+  )
+}
+
+test('a timer that feeds the service is named, and its topic stays a candidate for the sample', async () => {
+  enterCopier(`function handle() {}
+      setInterval(() => send('orders', String(Math.random())), 5000)
+      require('http').createServer((_, response) => send('pings', 'ping').then(() => response.end())).listen(4000)`)
+  await expect(init('sample.jsonl')).rejects.toThrow(/keeps writing to orders itself.*--sample orders=sample.jsonl/s)
+  const { problem } = await init('orders=sample.jsonl')
+  expect(problem).toMatch(/Next: switch off those sends for the test, at index.js:6\.$/)
+  expect(problem).not.toContain('check that the service accepts')
+})
+
+test('init mentions an error for each input and a topic for failures, and does not guess what has a default', async () => {
+  enterCopier(`const size = ((text, otherwise) => Number(text ?? otherwise))(process.env.API_PORT, 4000)
+      const failedTopic = 'order-failed'
+      const handle = (value) => send('invoices', value).then(() => console.error('Error: no score'))`)
+  const findings = (await init('sample.jsonl')).findings.join('\n')
+  expect(findings).toMatch(/as often as it got an input.*Error: no score/)
+  expect(findings).toContain('order-failed, add that to `deadLetters`')
+  expect(findings).not.toContain('API_PORT')
+})

@@ -95,6 +95,15 @@ test('SQL that has run before is skipped, and a mistake is named by its line', a
   expect(await execute(url, 'SELECT name FROM kinds')).toEqual([{ name: 'a;b' }, { name: 'c' }])
 })
 
+test('a trial does not wait for a table that is missing, and points to the setup that init has offered', async () => {
+  const { edit, attempt } = project()
+  edit('shop.cjs', (text) => text.replace('FROM products', 'FROM absent').replace('.catch(console.error)', ''))
+  edit('test.yaml', (text) => `# setup: [tables.sql]\n${text.replace('false', 'true')}      SHOP_REGION: north\n`)
+  expect((await attempt()).stdout).toMatch(
+    /remove the # before setup in .*, line 1\.\nNOT TESTED: db SELECT absent fails every time/,
+  )
+})
+
 test("a service's command gets its variables with the real addresses, and its failure ends the test", async () => {
   const { edit, attempt } = project()
   edit('test.yaml', (text) => `${text}    setup: 'ls; echo "$DB"; exit 3'\n`)

@@ -72,12 +72,13 @@ async function initSimulation(request: InitRequest): Promise<ExitCode> {
   })
   const command = `${samsaCommand()} chaos --app ${asTyped(file)}`
   if (isNew) process.stdout.write(`Wrote ${file}.\n${findings.map((finding) => `  ${printable(finding)}\n`).join('')}`)
+  else for (const finding of findings) process.stdout.write(`WARNING: ${printable(finding)}\n`)
   const advice =
     envOptions !== undefined
       ? `init has seen no topic yet. So it is best to delete ${file}, and to run the same init with ${envOptions}`
       : isUnfed
-        ? `After a change of the project, delete ${file}, and run init again. After a change of that file, also name the sample in its \`inputs\`, and run: ${again}`
-        : `After the change, run: ${again}`
+        ? `If you change the project, delete ${file}, and run the same init again. If you change ${file}, also add the sample to its \`inputs\`, which is still empty, and run: ${again}`
+        : `To try it again after a change, run: ${again}`
   if (problem !== undefined) throw wrongUsage(`${file} gives no verdict yet: ${problem}\n${advice}`)
   const next =
     emptySample === undefined

@@ -1,5 +1,6 @@
 /** Reads the files of `--sample`, and encodes their records as `--schema`, `--key-schema` and `--key-format` say. */
 
+import { idCandidatesIn } from '../../record-files/ids/candidates.ts'
 import {
   checkHttpHeaders,
   entityIndexOf,
@@ -12,6 +13,7 @@ import {
 import { FLAG_NAMES, isReadable, readSamples, type SampleOptions, type SampleText } from '../../record-files/samples.ts'
 import { encodedParts, type SampleEncoding } from '../../record-files/schemas/sample-encoding.ts'
 import { readSchemaFile } from '../../record-files/schemas/schema-file.ts'
+import { abridged } from '../../render/figures.ts'
 import type { Sample } from '../../testing/live/rounds/service-test.ts'
 import { wrongUsage } from '../command-error.ts'
 import { asUsage, readTextFile } from '../text-file.ts'
@@ -111,10 +113,15 @@ function checkNumbered(line: SampleLine, url: string | undefined): void {
       ? NUMBERED.test(line.template) || line.entityIndex !== undefined
       : NUMBERED.test(url) || texts.join().includes(String(FIRST_NUMBER))
   if (isNumbered) return
-  const advice = !isReadable(line)
-    ? 'ids in binary data cannot be renamed, so export it decoded, and give --schema or --key-format'
-    : line.ids === undefined
-      ? SAMPLE_FORM
-      : 'it has no id of its own, so name a field that may get new values with --rename-ids FIELD'
+  if (isReadable(line) && line.ids !== undefined) {
+    const [field = 'FIELD', ...others] = idCandidatesIn(line.template)
+    const choice = others.length === 0 ? '' : ` (or ${abridged(others, 4)})`
+    line.refuse(
+      `each input needs a new id, so that its effects can be traced to it, and none was found; name a field that may get new values, as in --rename-ids ${field}${choice}`,
+    )
+  }
+  const advice = isReadable(line)
+    ? SAMPLE_FORM
+    : 'ids in binary data cannot be renamed, so export it decoded, and give --schema or --key-format'
   line.refuse(`it needs {n}, so that its effects can be traced to it; ${advice}`)
 }

@@ -51,7 +51,10 @@ export async function testOfFile(path: string, chaos: Command): Promise<ServiceT
       at === 0 && OF_ONE_SERVICE.includes(field) ? given.placeOf!('services') : given.placeOf!(field),
     )
     const place = places.find((each) => each !== path) ?? path
-    throw wrongUsage(`${error.message}\n${printable(`The options are fields of ${place}.`)}`)
+    const [, field, value] = /, as in --([a-z-]+) ([\w.-]+)( \(or .*)?$/.exec(error.message) ?? []
+    const next =
+      field === undefined ? `The options are fields of ${place}.` : `Next: write "${field}: ${value}" in ${place}.`
+    throw wrongUsage(`${error.message}\n${printable(next)}`)
   })
 }
 

@@ -1,9 +1,9 @@
-/** The variables that a program in Java, Kotlin, Python or Go reads, to explain why it does not work. */
+/** The variables and settings that a program in Java, Kotlin, Python or Go has, to explain why it does not work. */
 
 import { readCompose } from '../compose.ts'
 import { findPrograms } from '../programs/find-programs.ts'
 import { SourceTree } from '../programs/found-program.ts'
-import { portablePath } from '../project-files.ts'
+import { portablePath, readText } from '../project-files.ts'
 import type { Variables } from '../variables.ts'
 import { programSettings } from './program-settings.ts'
 import type { Setting } from './setting.ts'
@@ -17,10 +17,7 @@ export function readVariables(
   name: string,
   env: Variables,
 ): readonly Pick<Setting, 'name' | 'value' | 'file'>[] {
-  const tree = new SourceTree(folder)
-  const compose = readCompose(folder)
-  const all = findPrograms(tree, compose)
-  const program = all.length === 1 ? all[0] : all.find((each) => each.name === name)
+  const { tree, compose, program } = programIn(folder, name)
   if (program === undefined) return []
   const { settings, incomplete } = programSettings(program, tree, compose)
   return [
@@ -31,6 +28,25 @@ export function readVariables(
     ),
     ...unsetIn(incomplete, (each) => Object.hasOwn(env, each)),
   ]
+}
+
+/** The first line of that program's code that has the pattern, as in `src/consumer.py:81`. @throws {ProjectError} */
+export function placeInSources(folder: string, name: string, pattern: RegExp): string | undefined {
+  const { tree, program } = programIn(folder, name)
+  const path = program?.sources.find((each) => pattern.test(tree.textOf(each)))
+  if (path === undefined) return undefined
+  // The tree's text has no comments, so its lines have other numbers.
+  const at = readText(path)
+    .split('\n')
+    .findIndex((line) => pattern.test(line))
+  return `${portablePath(path)}:${at + 1}`
+}
+
+function programIn(folder: string, name: string) {
+  const tree = new SourceTree(folder)
+  const compose = readCompose(folder)
+  const all = findPrograms(tree, compose)
+  return { tree, compose, program: all.length === 1 ? all[0] : all.find((each) => each.name === name) }
 }
 
 /** The variables to which these keys refer, unless a variable replaces the whole key. */

@@ -9,6 +9,8 @@ import { parsePlan } from '../../sim/parse/parse.ts'
 import { outputBefore } from '../../sim/story/process-story.ts'
 import { generateApplicationPlan, rehearsalPlan } from '../../sim/swarm/application/application-plan.ts'
 import type { ApplicationProfile } from '../../sim/swarm/application/profile.ts'
+import { NO_EFFECT_ADVICE } from '../../verdicts/judge/expectation.ts'
+import { isCertain } from '../../verdicts/needs/next-need.ts'
 import { groupBy } from '../../world/maps.ts'
 import type { Application, ApplicationRun } from './application.ts'
 import { ApplicationError, CAN_BE_SIMULATED } from './application-error.ts'
@@ -22,6 +24,7 @@ import { FEEDER } from './inputs/samples.ts'
 import { idleMistakes, type Mistake, START_IT } from './limits/idle-mistakes.ts'
 import type { Participation } from './limits/participation.ts'
 import { NEVER_STARTS } from './run/failed-starts.ts'
+import { withOrigins } from './sandbox/call-origins.ts'
 import { slowTimersOf } from './sandbox/time/timers.ts'
 import { describeExit } from './story/process-journal.ts'
 
@@ -55,22 +58,30 @@ export async function rehearse(
   )
   const mistake = mistakeIn(run, application) ?? (await idleMistakeIn(run, profile, application, host))
   const recorded = () => application.run(plan, host, { isRehearsal: true, record: true })
-  const nextStep = async (run: ApplicationRun) =>
-    (simulation.compare && (await nextStepOf(application, run))?.lines) || []
+  const nextStep = async (run: ApplicationRun) => {
+    const step = simulation.compare ? await nextStepOf(application, run) : undefined
+    // Only a costly run knows the lines of code to change.
+    if (step?.need.kind !== 'code') return step
+    return await nextStepOf(application, await withOrigins((path) => application.code.files.isOwn(path), recorded))
+  }
   if (mistake === undefined) {
     return await withSearch({ ...profile, ...accepted }, run, { application, host, only }).catch(
       async (error: unknown) => {
         if (!(error instanceof ApplicationError)) throw error
         const failed = await recorded()
-        const next = error.message.startsWith('NOT TESTED') ? await nextStep(failed) : []
-        throw new ApplicationError([error.message, ...errorsIn(failed), ...next].join('\n'))
+        const next = error.message.startsWith('NOT TESTED') ? await nextStep(failed) : undefined
+        const message =
+          next !== undefined && isCertain(next.need) ? error.message.replace(NO_EFFECT_ADVICE, '') : error.message
+        throw new ApplicationError([message, ...errorsIn(failed), ...(next?.lines ?? [])].join('\n'))
       },
     )
   }
   const { message, process } = withItsCause(mistake, run.running.participation)
   const failed = mistake.isOfStandstill || process !== undefined ? await recorded() : undefined
   const log = process === undefined ? [] : logOf(process, failed!)
-  const next = failed === undefined ? [] : await nextStep(failed)
+  const step = failed && (await nextStep(failed))
+  // The message has the error of a failed start already.
+  const next = step?.lines.slice(step.need.kind === 'package' ? 1 : 0) ?? []
   const topics = run.running.participation.describeMissingTopics().map((clause) => `${clause}.`)
   const warnings = run.warnings.lines.filter((line) => !line.includes(message))
   throw new ApplicationError(

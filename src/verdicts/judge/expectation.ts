@@ -137,10 +137,13 @@ function winnersOf({ inputs, lanes = [] }: Outcome): Expectation['mayWin'] {
   }
 }
 
+export const NO_EFFECT_ADVICE =
+  '; check that the service accepts the input, has its tables, and gets the responses that it needs'
+
 function nothingToCompare(masked: readonly string[]): string {
   const what =
     masked.length === 0
       ? ''
-      : `, apart from ${counted(masked.length, 'value')} that cannot be compared (${masked.slice(0, 5).join('; ')})`
-  return `without any fault, the input changes no topic, table or key, and causes no request that writes${what}; check that the service accepts the input, has its tables, and gets the responses that it needs`
+      : `, apart from ${counted(masked.length, 'value')} that cannot be compared (${[...masked.slice(0, 5), ...(masked.length > 5 ? ['…'] : [])].join('; ')})`
+  return `without any fault, the input changes no topic, table or key, and causes no request that writes${what}${NO_EFFECT_ADVICE}`
 }

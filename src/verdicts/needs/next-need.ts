@@ -5,6 +5,7 @@
 
 import { abridged } from '../../render/figures.ts'
 import type { StepFailure } from '../sites/step-health.ts'
+import { quoted, ROUTINE } from './last-error.ts'
 import { missingVariablesIn } from './missing-variables.ts'
 
 /** What one program has done in that run. */
@@ -15,6 +16,13 @@ export interface Symptoms {
   readonly lines: readonly string[]
   readonly lastError: string | undefined
   readonly hasExited: boolean
+  /** Set if it has exited with code 0 after it had fetched. `timeout` is the place of a setting that ends an idle consumer's loop. */
+  readonly cleanEnd?: { readonly timeout: string | undefined } | undefined
+  /** The topics that get a sample. */
+  readonly inputs?: readonly string[]
+  readonly hasGroup?: boolean
+  /** The topics that get a sample and to which it also writes by itself, and the places of those sends. */
+  readonly ownInput?: { readonly topics: readonly string[]; readonly places: readonly string[] } | undefined
   readonly hasFetched: boolean
   readonly hasProduced: boolean
   /** The variables that it gets. */
@@ -37,23 +45,39 @@ export interface Need {
   readonly variables?: readonly (readonly [name: string, value?: string])[]
 }
 
-/** A `lookup` is a row that only an empty result shows. A `crash` is an error with an exit. */
-const SUREST_FIRST = ['package', 'variable', 'table', 'row', 'crash', 'switch', 'lookup', 'error', 'unset'] as const
+/** A `lookup` is a row that only an empty result shows. A `crash` is an error with an exit. `code` needs a change of the program, and a `key` is taken. */
+const SUREST_FIRST = [
+  'package',
+  'variable',
+  'table',
+  'row',
+  'code',
+  'key',
+  'crash',
+  'switch',
+  'subscription',
+  'lookup',
+  'error',
+  'unset',
+] as const
 const NAMES_SHOWN = 6
-const QUOTE_LENGTH_MAX = 300
 
 const NO_PACKAGE =
-  /No module named |Unable to access jarfile|Could not find or load main class|Cannot find (module|package) |can't open file /
+  /No module named |Unable to access jarfile|Could not find or load main class|Cannot find (module|package) |can't open file |Could not resolve "/
+/** The first is a package of Node, and the second a module of Python. A relative path is neither. */
+const PACKAGE_NAME =
+  /(?:Cannot find (?:module|package) '|Could not resolve ")((?:@[\w.-]+\/)?\w[\w.-]*)['"]|No module named '(\w+)'/
+const TOPIC_VARIABLE = /(^|_)TOPICS?(_NAMES?)?$/
+const GROUP_VARIABLE = /(^|_)(GROUP_ID|(CONSUMER|KAFKA)_GROUP)$/
 const NO_TABLE =
   /(relation|table|column|type|schema) ["'`].{1,200} (does not|doesn't) exist|no such table|Schema.validation: missing (table|column)/i
 const NO_ROW = /violates foreign key|foreign key constraint (fails|failed|violated)/i
+const TAKEN_KEY = /duplicate key value violates unique constraint|Duplicate entry .* for key|E11000 duplicate key/
 /** A service that looks for a repeat logs these too. */
 const NOT_FOUND =
   /no rows in result set|record not found|NoResultFound|\.DoesNotExist|EntityNotFound|EmptyResultDataAccess/
 /** Migrations and Hibernate log this when they drop what is not there. */
 const HARMLESS = /, skipping|Error executing DDL|\bdrop (table|constraint)\b/i
-/** Clients log these at each start, and go on. */
-const ROUTINE = /coordinator|leadership|rebalanc/i
 const OFF = /^(false|0|no|off|none|noop|disabled|(in.?)?memory|mock|stub)$/i
 const ON = /^(true|1|yes|on)$/i
 const SWITCH = /(^|_)(enabled?|use|start|run|auto_?start(up)?|active)(_|$)/i
@@ -70,6 +94,16 @@ const OF_KAFKA = /kafka|broker|messag|event|queue|bus/i
 export function nextNeed<T extends Symptoms>(programs: readonly T[]): (Need & { readonly of: T }) | undefined {
   const needs = programs.flatMap((of) => needsOf(of).map((need) => ({ ...need, of })))
   return needs.sort((a, b) => SUREST_FIRST.indexOf(a.kind) - SUREST_FIRST.indexOf(b.kind))[0]
+}
+
+/** Whether a guess at another cause would mislead. */
+export function isCertain({ kind }: Need): boolean {
+  return ['package', 'variable', 'table', 'row', 'code', 'key', 'switch'].includes(kind)
+}
+
+/** Whether the error of a statement says that a table or a row is missing. */
+export function lacksData(error: string): boolean {
+  return NO_TABLE.test(error) || NO_ROW.test(error)
 }
 
 function needsOf(symptoms: Symptoms): readonly Need[] {
@@ -91,7 +125,7 @@ function needsOf(symptoms: Symptoms): readonly Need[] {
   const ofUnset = `It reads ${abridged(unset, NAMES_SHOWN)}, which nothing sets.`
   const suspects = unset.length > 0 && hasStalled
   const needs: readonly (Need | readonly Need[] | false)[] = [
-    hasExited && shown('package', `build ${label} or install its packages, or correct its command`, NO_PACKAGE),
+    hasExited && shown('package', installationOf(symptoms), NO_PACKAGE),
     missing !== undefined && {
       kind: 'variable',
       todo: `set ${abridged(missing.names, NAMES_SHOWN)}`,
@@ -100,7 +134,14 @@ function needsOf(symptoms: Symptoms): readonly Need[] {
     },
     shown('table', 'create the tables', NO_TABLE),
     shown('row', 'insert the rows to which the sample refers', NO_ROW),
+    changesOfCode(symptoms),
+    TAKEN_KEY.test(lastError ?? '') && {
+      kind: 'key',
+      todo: 'find out why that key is taken',
+      evidence: logged(lastError!),
+    },
     switchOf(symptoms, unset),
+    subscriptionOf({ ...symptoms, lastError }, unset),
     emptyLookups.length > 0 && {
       kind: 'lookup',
       todo: 'insert the rows to which the sample refers',
@@ -117,6 +158,63 @@ function needsOf(symptoms: Symptoms): readonly Need[] {
     suspects && { kind: 'unset', todo: `check whether ${label} needs one of its variables`, evidence: ofUnset },
   ]
   return needs.flatMap((need) => need || [])
+}
+
+function installationOf({ label, lines }: Symptoms): string {
+  const [, ofNode, ofPython] = PACKAGE_NAME.exec(lines.findLast((line) => NO_PACKAGE.test(line)) ?? '') ?? []
+  if (ofNode !== undefined) return `run npm install, and if package.json lacks ${ofNode}, npm install ${ofNode}`
+  return ofPython === undefined
+    ? `build ${label} or install its packages, or correct its command`
+    : `install the package that has the module ${ofPython}, or correct the command of ${label}`
+}
+
+function changesOfCode({ label, cleanEnd, ownInput }: Symptoms): readonly Need[] {
+  const needs = [
+    // What a client logs while it closes is not the cause.
+    cleanEnd && {
+      todo:
+        cleanEnd.timeout === undefined
+          ? `let ${label} poll again when no record comes`
+          : `remove consumer_timeout_ms in ${cleanEnd.timeout}, or poll again when it ends the loop`,
+      evidence: `${capitalized(label)} has fetched, and has then ended without a failure. It must keep running.`,
+    },
+    ownInput && {
+      todo: `switch off those sends for the test${ownInput.places.length > 0 ? `, at ${abridged(ownInput.places, NAMES_SHOWN)}` : ''}`,
+      evidence: `Even without any input, ${label} writes to ${abridged(ownInput.topics, NAMES_SHOWN)}, so the effects of the sample cannot be told from those of its own records.`,
+    },
+  ]
+  return needs.flatMap((need) => (need === undefined ? [] : { ...need, kind: 'code' }))
+}
+
+/** The variables for a topic and a group that a consumer reads and does not get. They are certain if its last error is about either. */
+function subscriptionOf(symptoms: Symptoms, unset: readonly string[]): readonly Need[] {
+  const { label, inputs = [], hasFetched, hasGroup, lastError = '' } = symptoms
+  const topics = hasFetched ? [] : unset.filter((name) => TOPIC_VARIABLE.test(name))
+  const groups = hasGroup ? [] : unset.filter((name) => GROUP_VARIABLE.test(name))
+  const names = [...topics, ...groups]
+  if (inputs.length === 0 || names.length === 0) return []
+  const isBlamed = (topics.length > 0 && /topic/i.test(lastError)) || (groups.length > 0 && /group/i.test(lastError))
+  if (!isBlamed && lastError !== '') return []
+  const variables = [
+    ...topics.map(
+      (name) => (topics.length === 1 && inputs.length === 1 ? [name, inputs[0]!] : [name]) as [string, string?],
+    ),
+    ...groups.map((name) => [name, name.toLowerCase().replaceAll('_', '-')] as const),
+  ]
+  const sign = isBlamed
+    ? `Its last error is: ${quoted(lastError)}`
+    : `It ${hasFetched ? 'has no group' : `does not read ${abridged(inputs, NAMES_SHOWN)}`}.`
+  return [
+    {
+      kind: isBlamed ? 'variable' : 'subscription',
+      todo: `set ${abridged(
+        variables.map((each) => each.join('=')),
+        NAMES_SHOWN,
+      )}`,
+      evidence: `${capitalized(label)} reads ${abridged(names, NAMES_SHOWN)}, which nothing sets. ${sign}`,
+      variables,
+    },
+  ]
 }
 
 /** A switch counts only if the part that its name stands for has done nothing. One that nothing sets may be on by default. */
@@ -159,13 +257,6 @@ function switchOf({ label, env, reads, hasFetched, hasProduced }: Symptoms, unse
 
 function opposite(value: string): string {
   return /^\d$/.test(value) ? String(1 - Number(value)) : String(!ON.test(value))
-}
-
-/** The end of a long line has the innermost cause. */
-function quoted(line: string): string {
-  const text = line.trim()
-  const half = QUOTE_LENGTH_MAX / 2
-  return text.length > QUOTE_LENGTH_MAX ? `${text.slice(0, half)} … ${text.slice(-half)}` : text
 }
 
 function capitalized(text: string): string {

@@ -2,6 +2,7 @@
 
 import { dirname, resolve } from 'node:path'
 import { type Compose, INACTIVE, readCompose } from '../../../project/compose.ts'
+import { idempotencyKeyAdvice } from '../../../project/given-sample.ts'
 import { findPrograms, projectAround } from '../../../project/programs/find-programs.ts'
 import { essenceOf, type FoundProgram, pathFrom, SourceTree } from '../../../project/programs/found-program.ts'
 import { namesJob } from '../../../project/programs/jobs.ts'
@@ -101,6 +102,10 @@ class Planner {
 
   plan(): FirstServices {
     for (const { sample, to } of this.#feeds) this.#findings.push(sample.summary, `${sample.path} goes to ${to}.`)
+    for (const { sample, server } of this.#feeds) {
+      const advice = server && idempotencyKeyAdvice(sample.path, sample.lines[0]!.template, server.text)
+      if (advice !== undefined) this.#findings.push(advice)
+    }
     for (const { path, topics } of this.#feeds.map(({ sample }) => sample)) {
       const unfed = topics.filter((topic) => !this.#feeds.some(({ to }) => to === topic))
       if (unfed.length > 0 && unfed.length < topics.length)

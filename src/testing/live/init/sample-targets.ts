@@ -5,7 +5,9 @@ import { type GivenSample, sampleOptions } from '../../../project/given-sample.t
 import type { SourceTree } from '../../../project/programs/found-program.ts'
 import { portablePath } from '../../../project/project-files.ts'
 import { snakeCase } from '../../../project/settings/setting.ts'
+import { isJson } from '../../../record-files/exports/json-records.ts'
 import { FileError } from '../../../record-files/file-error.ts'
+import { jsonMembers } from '../../../record-files/json-members.ts'
 import { linesFor, recordOf, type SampleLine } from '../../../record-files/sample-lines.ts'
 import type { SampleDescription } from '../../../record-files/samples.ts'
 import { abridged } from '../../../render/figures.ts'
@@ -82,13 +84,12 @@ export function readersOf(topic: string, surveys: readonly Survey[]): readonly S
 
 /** Whether a schema or a declaration names each outer field of the line's value. */
 function hasFieldsOf(line: SampleLine, text: string): boolean {
-  const inner = Buffer.from(recordOf(line).value ?? '')
+  const value = Buffer.from(recordOf(line).value ?? '')
     .toString()
-    .slice(1)
+    .trim()
   const words = `_${snakeCase(text)}_`
-  return [...inner.replace(/\{[^{}]*\}/g, '').matchAll(/"(\w+)"\s*:/g)].every(([, name]) =>
-    words.includes(`_${snakeCase(name!)}_`),
-  )
+  const fields = value.startsWith('{') && isJson(value) ? jsonMembers(value) : []
+  return fields.every(({ name }) => words.includes(`_${snakeCase(name)}_`))
 }
 
 /** An export of several topics may also have what the service has written. Feeding that would double it. */

@@ -18,7 +18,7 @@ export const OFFERED_SETUP = 'offered setup'
 
 const comments = new Map(
   Object.entries({
-    input: 'The topics that samsa feeds. With two partitions, two instances can work at once.',
+    input: 'The topics that samsa feeds. NAME:2 has two partitions, so that two instances can work at once.',
     sample: 'One file for each input: first those of the topics, and then those of the routes.',
     discover: 'Each topic that a service writes is an output, or has dead letters if its name says so.',
     topic: 'Other topics that the project names. samsa creates them.',

@@ -2,6 +2,7 @@
 
 import type { LogMessage } from '../../../render/log-reader.ts'
 import { errorTextOf } from '../../../verdicts/needs/last-error.ts'
+import { RepeatedErrors } from '../../../verdicts/needs/repeated-errors.ts'
 
 /** The first half of these lines stays, because a failed start comes early. */
 const LINES_MAX = 400
@@ -36,6 +37,8 @@ const COMPLAINTS: readonly (readonly [RegExp, string])[] = [
 ]
 
 export class Complaints {
+  /** Those since the first input. */
+  readonly errors = new RepeatedErrors()
   readonly #lines: string[] = []
   #lastError: LogMessage | undefined
   #rank = COMPLAINTS.length
@@ -56,6 +59,7 @@ export class Complaints {
 
   /** Before the first input, the same exceptions are about its settings. */
   add(line: string, message: LogMessage | undefined, hasInput: boolean): void {
+    if (hasInput && message?.severity === 'error' && message !== this.#lastError) this.errors.add(message)
     if (message?.severity === 'error') this.#lastError = message
     if (!FRAME.test(line) && this.#lines.push(line.slice(0, LINE_LENGTH_MAX)) > LINES_MAX)
       this.#lines.splice(LINES_MAX / 2, 1)

@@ -19,6 +19,7 @@ import { cutOffNotes, Finding, type RoundResult, type ServiceResult, type Servic
 import { exclusionOf } from './sites/cells.ts'
 import { isNamed } from './sites/chosen-cells.ts'
 import { nextStepOf, withNextStep } from './warm-up/next-step.ts'
+import { watchTrial } from './warm-up/trial-watch.ts'
 import { awaitedOf, type Pace, startAdvice, warmUp } from './warm-up/warm-up.ts'
 
 /** So many rounds run whatever `--time` says. */
@@ -79,7 +80,7 @@ class Rounds {
 
   async try(): Promise<Trial | ServiceResult> {
     this.#audience.onProgress('Warming up without faults')
-    const pace = await this.#player.attempt(this.#warmUp())
+    const pace = await this.#player.attempt(watchTrial(this.#service, this.#warmUp(), this.#audience.onNotice))
     this.#log.add(undefined, pace instanceof Finding ? { finding: pace } : {})
     if (pace instanceof Finding) return resultOf(this.#service, undefined, this.#log.played, this.#player.warnings)
     const { open, warnings } = new Schedule(this.#service)
@@ -109,7 +110,8 @@ class Rounds {
     }
     const next = hasEnded ? undefined : nextStepOf(this.#service)
     if (next?.isCertain)
-      this.#audience.onNotice(`The warm-up has not ended yet. If it is not just slow: ${next.lines.join(' ')}`)
+      for (const line of ['The warm-up has not ended yet. Unless it is just slow, this is why:', ...next.lines])
+        this.#audience.onNotice(line)
     return warming
   }
 

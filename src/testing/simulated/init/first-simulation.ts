@@ -2,25 +2,26 @@
 
 import { existsSync, rmSync, writeFileSync } from 'node:fs'
 import { basename } from 'node:path'
-import type { GivenSample } from '../../../project/given-sample.ts'
+import { type GivenSample, idempotencyKeyAdvice } from '../../../project/given-sample.ts'
 import { isFile, portablePath, readText } from '../../../project/project-files.ts'
 import type { Variables } from '../../../project/variables.ts'
 import { nativeMonotonicMs } from '../../../real/native-timers.ts'
 import { secrets } from '../../../real/secrets/secrets.ts'
 import { abridged } from '../../../render/figures.ts'
 import type { Host } from '../../../sim/loop/host.ts'
-import { cellPlan } from '../../../sim/swarm/application/application-plan.ts'
-import type { SiteSearch } from '../../../sim/swarm/application/profile.ts'
+import { cellPlan, rehearsalPlan } from '../../../sim/swarm/application/application-plan.ts'
+import type { ApplicationProfile, SiteSearch } from '../../../sim/swarm/application/profile.ts'
 import { namesDeadLetters } from '../../../verdicts/judge/telling-names.ts'
 import type { Need } from '../../../verdicts/needs/next-need.ts'
 import { Application, type ApplicationRun } from '../application.ts'
 import { ApplicationError } from '../application-error.ts'
+import { definedProfile } from '../defined-profile.ts'
 import { PLACEHOLDER, readSample } from '../inputs/samples.ts'
 import { errorsIn, rehearse } from '../rehearse.ts'
 import { Exploration, isTopicName } from './exploration.ts'
 import { InputChoices, type Sample, UndecidedSample } from './input-choices.ts'
 import { hasStarted, lineUp } from './line-up.ts'
-import { nextStepOf } from './next-step.ts'
+import { nextStepOf, repeatedErrorsIn } from './next-step.ts'
 import { diffArguments, writeTables } from './prisma.ts'
 import { type Program, type Project, readProject } from './project.ts'
 import { STAND_IN, withStandIns } from './settings.ts'
@@ -90,6 +91,7 @@ export async function writeFirstSimulation(
       : samples.length > 0
         ? await placed(samples, choices, findings)
         : samplesFor(await choices.withoutSample(), file, findings)
+    if (samples.length > 0) findings.push(...(await headerAdviceFor(samples, inputs, exploration)))
     const empty = Object.values(inputs).filter((path) => !existsSync(path))
     const fed = canChoose && samples.length > 0 ? await exploration.runWith(inputs) : alone
     exploration.write({ inputs, deadLetters: [...deadLettersOf(project, choices.topics), ...deadLetterTables(fed)] })
@@ -97,7 +99,8 @@ export async function writeFirstSimulation(
     for (const path of empty) writeFileSync(path, EMPTY_SAMPLE)
     if (empty.length > 0)
       return { findings: all(), emptySample: `${empty.length > 1 ? 'each of ' : ''}${empty.join(', ')}` }
-    const size = await sizeOf(await exploration.application(), host)
+    const { size, warnings } = await trialOf(await exploration.application(), host)
+    findings.push(...warnings)
     return { findings: all(), size }
   } catch (error) {
     if (!(error instanceof ApplicationError)) throw error
@@ -135,16 +138,28 @@ async function variablesNeededIn(alone: ApplicationRun, exploration: Exploration
 /** Runs a simulation that exists without faults. */
 export async function trySimulation(file: string, host: Host): Promise<FirstSimulation> {
   try {
-    return { findings: [], size: await sizeOf(await Application.open(file), host) }
+    const { size, warnings } = await trialOf(await Application.open(file), host)
+    return { findings: secrets.hideInData(warnings), size }
   } catch (error) {
     if (!(error instanceof ApplicationError)) throw error
     return { findings: [], problem: error.message }
   }
 }
 
-/** It makes the same checks as `samsa chaos`. Returns undefined without `compare`. @throws {ApplicationError} */
-async function sizeOf(application: Application, host: Host): Promise<SearchSize | undefined> {
+/** It makes the same checks as `samsa chaos`. @throws {ApplicationError} */
+async function trialOf(application: Application, host: Host) {
   const profile = await rehearse(application, host)
+  const plan = rehearsalPlan(definedProfile(await application.definition(), application.file))
+  const warnings = repeatedErrorsIn(await application.run(plan, host, { isJudged: false, record: true }))
+  return { warnings, size: await sizeOf(application, profile, host) }
+}
+
+/** Returns undefined without `compare`. */
+async function sizeOf(
+  application: Application,
+  profile: ApplicationProfile,
+  host: Host,
+): Promise<SearchSize | undefined> {
   const { search } = profile
   if (search === undefined || search.cells.length === 0) return undefined
   const { cells } = search
@@ -190,6 +205,19 @@ async function placed(
   return Object.fromEntries(inputs)
 }
 
+/** For the samples that go to a route. */
+async function headerAdviceFor(
+  samples: readonly Sample[],
+  inputs: Record<string, string>,
+  exploration: Exploration,
+): Promise<readonly string[]> {
+  const ofRoutes = samples.filter(({ path }) =>
+    Object.keys(inputs).some((name) => name.includes('/') && inputs[name] === path),
+  )
+  const code = (await exploration.application()).code.files.ownPaths.map(readText).join('\n')
+  return ofRoutes.flatMap(({ path, lines }) => idempotencyKeyAdvice(path, lines[0]!.template, code) ?? [])
+}
+
 /** Returns `inputs` with a file to fill in for each name. */
 function samplesFor(names: readonly string[], file: string, findings: string[]): Record<string, string> {
   const inputs = names
@@ -202,34 +230,43 @@ function samplesFor(names: readonly string[], file: string, findings: string[]):
 }
 
 function projectFindings({ programs, setup, tables, leftOut }: Project, alone: ApplicationRun | undefined): string[] {
-  const ofPrograms = programs.flatMap(({ name, entry, envFrom, env, args, guessed }) => {
+  const ofPrograms = programs.flatMap(({ name, entry, envFrom, env, args }) => {
     const read = [...(alone?.running.participation.of(name).inputs ?? [])].sort()
     const port = alone?.running.listeners.firstPorts.get(name)
     return [
       `The ${programs.length === 1 ? 'service' : `program ${name}`} starts from ${entry}.`,
       envFrom.length > 0 && `Its variables come from ${envFrom.join(', ')}.`,
-      guessed.length > 0 && `The values of ${abridged(guessed, 6)} in \`env\` are guessed from their names.`,
       JSON.stringify([env, args]).includes(STAND_IN) && 'The secrets in its command are replaced by a stand-in.',
       read.length > 0 && `It reads ${read.join(', ')}.`,
       port !== undefined && `It listens on port ${port}.`,
     ]
   })
   const sources = [...sourcesOfTables(tables[0]!), ...setup.map(({ entry }) => entry)]
-  return [...ofPrograms, sources.length > 0 && `The tables come from ${abridged(sources, 3)}.`, ...leftOut].filter(
-    (line) => line !== false,
-  )
+  const guessed = [...new Set(programs.flatMap((program) => program.guessed))]
+  const ofGuesses =
+    guessed.length > 0 &&
+    `init has guessed ${abridged(guessed, 6)} in \`env\`, because nothing sets ${guessed.length === 1 ? 'it' : 'them'}.`
+  return [
+    ...ofPrograms,
+    ofGuesses,
+    sources.length > 0 && `The tables come from ${abridged(sources, 3)}.`,
+    ...leftOut,
+  ].filter((line) => line !== false)
 }
 
 /** What the samples and the handlers do not cover. */
 function gapsOf(
-  { surroundings: { inputs, hosts } }: Exploration,
+  { surroundings: { inputs, hosts, deadLetters }, project }: Exploration,
   topics: readonly string[],
   { running }: ApplicationRun,
 ): string[] {
   const { written, idle, expected } = running.participation
   const unfed = topics.filter((topic) => !Object.hasOwn(inputs, topic) && !written.includes(topic))
   const unreached = idle.flatMap(({ name, hasOtherInput }) => (hasOtherInput ? [] : name))
+  const unused = project.failureTopics.filter((topic) => ![...written, ...topics, ...deadLetters].includes(topic))
   return [
+    unused.length > 0 &&
+      `If the service sends the inputs that it gives up on to ${abridged(unused, 4)}, add that to \`deadLetters\` in \`compare\`.`,
     unfed.length > 0 && `If other services write to ${unfed.join(', ')}, add samples to \`inputs\`.`,
     running.feeder !== undefined &&
       expected.length > 2 &&

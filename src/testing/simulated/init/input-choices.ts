@@ -126,12 +126,22 @@ export class InputChoices {
     const first = working.filter(
       (name) => !working.some((other) => other !== name && effects.get(other)!.includes(name.replace(INSERT, ''))),
     )
-    if (first.length !== 1) throw undecided(sample, 'it changes something in more than one place', working)
+    const others = [...names, ...this.topics].filter((name) => !effects.has(name))
+    const candidates = [...new Set([...working, ...others])]
+    if (first.length !== 1)
+      throw undecided(sample, `it changes something at each of ${abridged(working, 4)}`, candidates)
+    // There, a trial cannot show what the sample does.
+    const busy = names.filter((name) => !effects.has(name) && this.#isWrittenAlone(name))
+    if (busy.length > 0) throw undecided(sample, `the service keeps writing to ${abridged(busy, 4)} itself`, candidates)
     const reason =
       working.length > 1
         ? 'the service itself writes to the other places that take it'
         : 'it changes something only there'
     return { names: first, ...(names.length > 1 && { reason }) }
+  }
+
+  #isWrittenAlone(topic: string): boolean {
+    return this.#alone.running.comparison!.tallies.all.some(({ place, total }) => place === topic && total > 1)
   }
 
   #placesChangedIn({ running }: ApplicationRun): readonly string[] {

@@ -4,7 +4,9 @@ import { portablePath, readText } from '../../../project/project-files.ts'
 import { secrets } from '../../../real/secrets/secrets.ts'
 import { errorTextOf } from '../../../verdicts/needs/last-error.ts'
 import { type Need, nextNeed, type Symptoms } from '../../../verdicts/needs/next-need.ts'
+import { RepeatedErrors } from '../../../verdicts/needs/repeated-errors.ts'
 import type { Application, ApplicationRun } from '../application.ts'
+import type { ApplicationCode } from '../code/application-code.ts'
 import type { Simulation } from '../definition.ts'
 import { variablesReadIn } from './settings.ts'
 
@@ -25,7 +27,15 @@ export async function nextStepOf(application: Application, run: ApplicationRun):
     ([, { file: entry, faults }]) => entry !== undefined && faults !== false,
   )
   const asTexts = (env: object) => Object.fromEntries(Object.entries(env).map(([name, value]) => [name, String(value)]))
-  const need = nextNeed(tested.map(([name, { env = {} }]) => ({ ...symptomsOf(name, run), env: asTexts(env), reads })))
+  const inputs = Object.keys(simulation.inputs ?? {}).filter((name) => !name.includes(' '))
+  const need = nextNeed(
+    tested.map(([name, { env = {} }]) => ({
+      ...symptomsOf(name, run),
+      ownInput: ownInputOf(name, inputs, run, code),
+      env: asTexts(env),
+      reads,
+    })),
+  )
   if (need === undefined) return undefined
   const remedy = remedyOf(need, need.of.label, simulation, file)
   return { need, lines: [need.evidence, `Next: ${need.todo}${remedy}.`].map((line) => secrets.hide(line)) }
@@ -46,7 +56,9 @@ function remedyOf({ kind, variables }: Need, process: string, simulation: Simula
     }, -1)
     return at < 0 ? file : `${file}, line ${at + 1}`
   }
-  if (kind === 'package') return ''
+  if (kind === 'package' || kind === 'code') return ''
+  if (kind === 'key')
+    return `. If the sample has it, add its field to \`samples: { renameIds }\`, in ${place('samples')}`
   if (variables !== undefined) return ` in \`env\` of ${process}, in ${place('processes', process, 'env')}`
   if (!['table', 'row', 'lookup'].includes(kind)) return `. Its settings are in ${place('processes', process)}`
   const field = Object.values(simulation.databases ?? {}).some(({ kind }) => kind === 'postgres') ? 'schema' : 'setup'
@@ -55,6 +67,44 @@ function remedyOf({ kind, variables }: Need, process: string, simulation: Simula
       ? '. If samsa renames their ids, list only the others in `samples: { renameIds }`'
       : ''
   return ` with \`${field}\` of the database, in ${place('databases', 'kind', field)}${ofIds}`
+}
+
+/** Sends that have begun before the first input, and go on, come from a timer. Those to its other inputs are named too. */
+function ownInputOf(
+  name: string,
+  fed: readonly string[],
+  { running }: ApplicationRun,
+  code: ApplicationCode,
+): Symptoms['ownInput'] {
+  const { comparison, participation } = running
+  const sends = (comparison?.tallies.all ?? []).filter(
+    ({ process, place, attempts, total }) =>
+      process === name &&
+      attempts > 1 &&
+      total > attempts &&
+      (fed.includes(place) || participation.of(name).inputs.has(place)),
+  )
+  if (!sends.some(({ place }) => fed.includes(place))) return undefined
+  const steps = comparison!.steps()
+  const places = sends.flatMap(({ site }) =>
+    code.linesOf(steps.findLast((step) => step.site === site)?.origin ?? []).slice(-1),
+  )
+  return {
+    topics: sends.map(({ place }) => place),
+    places: [...new Set(places.map(({ file, line }) => `${file}:${line}`))],
+  }
+}
+
+/** A sentence for each process that has logged an error for each input of this recorded run. */
+export function repeatedErrorsIn({ result, running }: ApplicationRun): readonly string[] {
+  const inputCount = running.comparison?.observed?.outcome.inputs.length ?? 0
+  return running.participation.parts.flatMap(({ name }) => {
+    const errors = new RepeatedErrors()
+    for (const entry of result.timeline)
+      if (entry.type === 'Log' && entry.severity === 'error' && running.instances.get(entry.who)?.process === name)
+        errors.add({ ...entry, what: entry.what.replace(/^logs: /, '') })
+    return inputCount === 0 ? [] : (errors.warning(name, inputCount) ?? [])
+  })
 }
 
 function symptomsOf(name: string, { result, running }: ApplicationRun): Omit<Symptoms, 'env' | 'reads'> {

@@ -56,12 +56,16 @@ export interface Project {
   readonly matchedTopics: readonly string[]
   /** Names like those of dead-letter topics. One that begins with a dot or a hyphen is a suffix. */
   readonly deadLetters: readonly string[]
+  /** Topics such as `order-failed`, which may have dead letters or ordinary results. */
+  readonly failureTopics: readonly string[]
 }
 
 /** The literal start of a regular expression in `subscribe({ topic: /^orders/ })`, or in a setting. */
 const PATTERN = /\b(?:topics?:|default:|\w*topics? =)\s*\[?\/\^?((?:[\w-]|\\\.){1,200})/gi
 const REPLICA_SET = /\breplicaSet(?:=|: *['"])([\w.-]{1,100})/
 const DEAD_LETTERS = /(?<=['"`}])[\w.-]*(?:dlq|dlt|dead[._-]?letters?|(?<=[.-])DL[QT])[\w.-]*(?=['"`])/g
+const FAILURE_TOPIC =
+  /topic\w{0,40} ?[:=] ?['"`]([\w.-]{0,100}(?:fail|error|reject|invalid|poison)[\w.-]{0,100})['"`]/gi
 
 const POSTGRES = /^(pg|pg-promise|postgres|slonik|@prisma\/adapter-pg|@mikro-orm\/postgresql)$/
 const REDIS = /^(?!@types).*(redis|valkey)|^bull(mq)?$/
@@ -113,10 +117,16 @@ export function readProject(named = '.'): Project {
     leftOut: [
       ...compose.notes,
       ...apart.map(({ program }) => leftOut(program, `it has another database; test it with ${initOf(program.entry)}`)),
-      ...together.slice(PROGRAMS_MAX).map(({ program }) => leftOut(program, `init takes ${PROGRAMS_MAX} programs`)),
+      ...together
+        .slice(PROGRAMS_MAX)
+        .map(({ program }) => leftOut(program, `init tries only the first ${PROGRAMS_MAX} programs`)),
       ...found.leftOut,
       ...new Set(
-        found.jobs.flatMap((job) => (job.entry === setup[0]?.entry ? [] : leftOut(job, 'it sounds like a job'))),
+        found.jobs.flatMap((job) =>
+          [...setup, ...together.slice(PROGRAMS_MAX).map((each) => each.found)].some(({ entry }) => entry === job.entry)
+            ? []
+            : leftOut(job, 'it sounds like a job'),
+        ),
       ),
     ],
     hasPostgres: holder !== undefined,
@@ -130,6 +140,7 @@ export function readProject(named = '.'): Project {
       [...text.matchAll(PATTERN)].map(([, start]) => start!.replaceAll('\\', '')),
     ),
     deadLetters: [...new Set(texts.flatMap((text) => text.match(DEAD_LETTERS) ?? []))],
+    failureTopics: [...new Set(sources.flatMap((text) => [...text.matchAll(FAILURE_TOPIC)].map(([, name]) => name!)))],
   }
 }
 

@@ -48,6 +48,9 @@ const DESTRUCTURED = /\{([^{}]{1,2000})\}\s*=\s*process\.env\b/g
 const READ_WITH_DEFAULT =
   /(?:\benv(?:\.|\[['"])|\.get\w*(?:<\w+>)?\(['"])(?<name>[A-Z][A-Z\d_]+)\b(?:['"\])]*\s*(?:\|\||\?\?)|['"],)\s*['"`]?(?<value>[\w-]*)/g
 
+/** `toNumber(process.env.PORT, 4000)`. A 10 is the radix. */
+const READ_BY_HELPER = /\(process\.env\.([A-Z][A-Z\d_]+), *(?!10\))(\d[\d_]*|true|false)\)/g
+
 const HTTP_PORT = '3000'
 /** A connection to this port leads to the server whose protocol it speaks, and to Redis if it is silent. */
 const ANY_SERVER_PORT = '6380'
@@ -99,12 +102,15 @@ export function settingsOf({ entry, args, env, envFiles, service }: FoundProgram
 /** The value is empty if there is no default, and `…` if the default is no plain word. */
 export function variablesReadIn(code: string): readonly { readonly name: string; readonly value: string }[] {
   const names = [
-    ...[...code.matchAll(READ_WITHOUT_DEFAULT)].map(([, name]) => name!),
+    ...[...code.replace(READ_BY_HELPER, '').matchAll(READ_WITHOUT_DEFAULT)].map(([, name]) => name!),
     ...[...code.matchAll(DESTRUCTURED)].flatMap(([, list]) => list!.match(/\b[A-Z][A-Z\d_]+(?=\s*(,|$))/g) ?? []),
   ]
   return [
     ...names.map((name) => ({ name, value: '' })),
-    ...[...code.matchAll(READ_WITH_DEFAULT)].map(([, name, value]) => ({ name: name!, value: value || '…' })),
+    ...[...code.matchAll(READ_WITH_DEFAULT), ...code.matchAll(READ_BY_HELPER)].map(([, name, value]) => ({
+      name: name!,
+      value: value || '…',
+    })),
   ]
 }
 

@@ -1,6 +1,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are the references of Spring
 import { expect, test } from 'vitest'
 import { nextNeed, type Symptoms } from '../../../../src/verdicts/needs/next-need.ts'
+import { RepeatedErrors } from '../../../../src/verdicts/needs/repeated-errors.ts'
 
 const idle: Symptoms = {
   label: 'the service',
@@ -68,4 +69,38 @@ test('what a service has got over is not named', () => {
   expect(crash('NOTICE: table "orders" does not exist, skipping')).toBeUndefined()
   const lastError = 'The group coordinator is not available'
   expect(todo({ lines: ['relation "versions" does not exist'], lastError, hasFetched: true })).toBeUndefined()
+})
+
+test.for([
+  ['Error: Could not resolve "@scope/cache" (src/a.ts:3)', 'npm install @scope/cache'],
+  ["ModuleNotFoundError: No module named 'kafka'", 'the package that has the module kafka'],
+  ["Error: Cannot find module './dist/main.js'", 'build the service'],
+] as const)('a missing package is named: %s', ([output, words]) => {
+  expect(crash(output)).toContain(words)
+})
+
+test('the variables for the topic and the group are named together, unless the error is about something else', () => {
+  const reads = ['IN_TOPIC', 'GROUP_ID', 'WORKERS'].map((name) => ({ name, value: '', file: 'main.go' }))
+  const consumer = { reads, inputs: ['orders'] }
+  expect(crash('', { ...consumer, lastError: 'panic: empty topic' })).toBe('set IN_TOPIC=orders, GROUP_ID=group-id')
+  expect(todo({ ...consumer, hasFetched: true })).toBe('set GROUP_ID=group-id')
+  expect(todo({ ...consumer, inputs: ['a', 'b'], hasGroup: true })).toBe('set IN_TOPIC')
+  expect(crash('', { ...consumer, lastError: 'wrong password' })).toContain('last error')
+})
+
+test('an error that a consumer logs while it closes is not blamed for its end', () => {
+  const ended = { hasFetched: true, lastError: 'Fetch failed: Cancelled', cleanEnd: { timeout: 'a.py:7' } }
+  expect(crash('', ended)).toContain('remove consumer_timeout_ms in a.py:7')
+})
+
+test('a duplicate key is named', () => {
+  const lastError = 'ERROR: duplicate key value violates unique constraint "orders_pkey"'
+  expect(nextNeed([{ ...idle, hasFetched: true, lastError }])?.kind).toBe('key')
+})
+
+test('an error counts as one for each input only if it comes that often', () => {
+  const errors = new RepeatedErrors()
+  for (const n of [1, 2, 3]) errors.add({ what: `order ${n} has no score` })
+  expect(errors.warning('the service', 3)).toContain('order 1 has no score')
+  expect(errors.warning('the service', 4)).toBeUndefined()
 })

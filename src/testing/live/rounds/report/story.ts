@@ -1,7 +1,9 @@
 /** Selects the entries of a round's timeline that explain its failure. `keys` are the hurt inputs. */
 
+import { patternOf } from '../../../../render/log-reader.ts'
 import { problemsAfter } from '../../../../render/problems.ts'
 import { timelineLines } from '../../../../render/timeline.ts'
+import { groupBy } from '../../../../world/maps.ts'
 import type { RoundEntry } from '../service-test.ts'
 
 /** The first entries say how the round began. */
@@ -50,7 +52,7 @@ export function stepsOf(timeline: readonly RoundEntry[], keys: readonly string[]
 
 /** If the story is too long, it prefers faults, exits and problems, then the entries of a process that has exited, and then the latest. */
 export function shortStoryLines(timeline: readonly RoundEntry[], linesMax: number): readonly string[] {
-  const entries = storyOf(timeline, []).shown.map(({ details = [], ...entry }) => {
+  const entries = storyOf(withoutRepeats(timeline), []).shown.map(({ details = [], ...entry }) => {
     const excess = details.length - 2 * DETAILS_AT_END
     return { ...entry, details: excess > 1 ? details.toSpliced(DETAILS_AT_END, excess, '…') : details }
   })
@@ -68,4 +70,18 @@ export function shortStoryLines(timeline: readonly RoundEntry[], linesMax: numbe
     else preferred.delete(entry)
   }
   return timelineLines(entries.filter((entry) => preferred.has(entry)))
+}
+
+/** Keeps the first of the problems that one process has logged again and again. */
+function withoutRepeats(timeline: readonly RoundEntry[]): readonly RoundEntry[] {
+  const keyOf = ({ who, what }: RoundEntry) => `${who} ${patternOf(what)}`
+  const problems = groupBy(
+    timeline.filter(({ severity }) => severity !== undefined),
+    keyOf,
+  )
+  return timeline.flatMap((entry) => {
+    const alike = entry.severity === undefined ? [] : problems.get(keyOf(entry))!
+    if (alike.length < 2) return entry
+    return entry === alike[0] ? { ...entry, what: `${entry.what} (repeated)` } : []
+  })
 }

@@ -5,6 +5,7 @@ import type { Unjudged } from '../../../../verdicts/judge/unjudged.ts'
 import { stepHealthOf } from '../../../../verdicts/sites/step-health.ts'
 import type { Service } from '../service.ts'
 import { notTested } from '../service-test.ts'
+import { HEALTH_ADVICE } from '../warm-up/not-tested.ts'
 
 /** Call it after the time without inputs. `changedDatabases` has names of dependencies. @throws {Finding} */
 export function judgeSteps(
@@ -26,8 +27,7 @@ export function judgeSteps(
     usesKafka,
     renamingOption: ledger.inputs.some(({ ids }) => ids !== undefined) ? '--rename-ids' : undefined,
   })
-  if (health.notTested !== undefined)
-    throw notTested(health.notTested, ['The service must work without faults. Check its settings and the sample.'])
+  if (health.notTested !== undefined) throw notTested(health.notTested, [HEALTH_ADVICE])
   for (const clause of new Set(health.warnings)) warn(`${clause}.`)
   return health.unjudged
 }

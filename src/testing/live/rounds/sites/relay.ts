@@ -18,6 +18,7 @@ export class Relay {
   readonly dependency: Dependency
   /** Whether the program has ever sent anything. */
   isUsed = false
+  hasReachedServer = false
   /** Why the dependency could not be reached, the last time that happened. */
   failure: string | undefined
   /** How many connections and requests have failed because it was down. */
@@ -120,6 +121,9 @@ export class Relay {
     server.on('error', (error: NodeJS.ErrnoException) => {
       if (error.syscall !== 'read' && error.syscall !== 'write')
         this.failure = `The dependency ${name} cannot be reached at ${endpointOf(address)} (${error.code}).`
+    })
+    server.once('connect', () => {
+      this.hasReachedServer = true
     })
     client.once('data', () => {
       this.isUsed = true

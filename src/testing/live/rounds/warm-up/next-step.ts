@@ -1,26 +1,42 @@
 /** Adds to a failed warm-up the next thing that the user must change, with its evidence and its line in the file of services. */
 
 import { ProjectError } from '../../../../project/project-error.ts'
-import { readVariables } from '../../../../project/settings/read-variables.ts'
+import { readText } from '../../../../project/project-files.ts'
+import { placeInSources, readVariables } from '../../../../project/settings/read-variables.ts'
 import { abridged } from '../../../../render/figures.ts'
-import { type Need, nextNeed, type Symptoms } from '../../../../verdicts/needs/next-need.ts'
+import {
+  isCertain as isCertainNeed,
+  lacksData,
+  type Need,
+  nextNeed,
+  type Symptoms,
+} from '../../../../verdicts/needs/next-need.ts'
 import { clientVariables } from '../../processes/command.ts'
 import type { Program } from '../program.ts'
 import type { Service } from '../service.ts'
 import { Finding, type ServiceTest } from '../service-test.ts'
 import { SetupFailure } from '../setup/setup.ts'
-import { SAMPLE_ADVICE } from './not-tested.ts'
-
-/** With these, the sample or a guess about it is not the cause. */
-const CERTAIN: readonly Need['kind'][] = ['package', 'variable', 'table', 'row', 'switch']
+import { GUESSES } from './not-tested.ts'
 
 /** Returns the error, to be thrown again. */
 export function withNextStep(service: Service, error: unknown): unknown {
   if (!(error instanceof Finding) || error.verdict !== 'not-tested' || error instanceof SetupFailure) return error
   const { lines, isCertain } = nextStepOf(service)
-  const own = error.details.map((line) => (isCertain ? line.replace(SAMPLE_ADVICE, '').trim() : line))
+  const own = error.details.map((line) =>
+    isCertain ? GUESSES.reduce((rest, guess) => rest.replace(guess, ''), line).trim() : line,
+  )
   error.details = [...own.filter((line) => line !== ''), ...lines]
   return error
+}
+
+/** A clause for an obstacle that a relay has met, and that more waiting will hardly remove. */
+export function obstacleIn({ programs, ledger }: Service): string | undefined {
+  // Among several programs, one may be the dependency of another, and still be starting.
+  const relays = programs.length === 1 || ledger.inputs.length > 0 ? programs.flatMap((each) => each.relays) : []
+  const unreachable = relays.find(({ failure, hasReachedServer }) => failure !== undefined && !hasReachedServer)
+  if (unreachable !== undefined) return `the dependency ${unreachable.dependency.name} cannot be reached`
+  const failure = programs.flatMap(failuresOf).find(({ text }) => ledger.inputs.length > 0 && lacksData(text))
+  return failure && `${failure.site} fails every time, even without faults`
 }
 
 /** There are no lines if nothing is known. */
@@ -38,8 +54,8 @@ export function nextStepOf({ test, programs, ledger }: Service): {
     if (program.activity.lifeOf(1).problem?.startsWith('could not be started'))
       return certain(`build ${program.label}, or correct its command${of(program, 'command')}`)
   }
-  const need = nextNeed(programs.filter(({ activity }) => activity.hasRun).map(symptomsOf))
-  const isCertain = need !== undefined && CERTAIN.includes(need.kind)
+  const need = nextNeed(programs.filter(({ activity }) => activity.hasRun).map((each) => symptomsOf(each, test)))
+  const isCertain = need !== undefined && isCertainNeed(need)
   const read = [...new Set(programs.flatMap(({ activity }) => activity.topicsOf('Fetch')))]
   const unread = test.inputs.find((topic) => !read.includes(topic))
   if (
@@ -62,14 +78,25 @@ export function nextStepOf({ test, programs, ledger }: Service): {
     package: of(program, 'command'),
     variable:
       test.placeOf === undefined ? `, as in: env ${name}=${value} COMMAND` : ` under env${of(program, 'env', name)}`,
-    table: setupClause(test),
+    code: '',
+    key: `. If the sample has it, add its field to rename-ids${at('rename-ids')}. If the service makes it, it collides with the rows of an earlier start, which is a bug; to test the rest, empty the database before each test`,
+    table: offeredSetupClause(test) ?? setupClause(test),
     row: `${setupClause(test)}${hasRenamedIds ? '. If samsa renames their ids, list only the others in rename-ids' : ''}`,
   }
-  const kind = need.kind === 'switch' ? 'variable' : need.kind === 'lookup' ? 'row' : need.kind
+  const kind = need.variables !== undefined ? 'variable' : need.kind === 'lookup' ? 'row' : need.kind
   const ofSample = ledger.inputs.length > 0 ? `, and its sample is named${at('sample')}` : ''
   const remedy =
     remedies[kind] ?? (test.placeOf === undefined ? '' : `. Its settings are${of(program, 'env')}${ofSample}`)
   return { lines: [need.evidence, `Next: ${need.todo}${remedy}.`], isCertain }
+}
+
+/** `samsa init` writes the project's SQL files as a comment. */
+function offeredSetupClause({ placeOf, setup = [] }: ServiceTest): string | undefined {
+  if (placeOf === undefined || setup.length > 0) return undefined
+  const at = readText(placeOf())
+    .split('\n')
+    .findIndex((line) => line.startsWith('# setup:'))
+  return at < 0 ? undefined : `: remove the # before setup in ${placeOf()}, line ${at + 1}`
 }
 
 function setupClause({ placeOf, setup = [] }: ServiceTest): string {
@@ -80,22 +107,35 @@ function setupClause({ placeOf, setup = [] }: ServiceTest): string {
     : ` with a .sql file or a command, as in "setup: [tables.sql]" ${setup.length > 0 ? `in ${placeOf('setup')}` : `at the top of ${placeOf()}`}`
 }
 
-function symptomsOf(program: Program): Symptoms & { readonly program: Program } {
-  const { label, activity, settings, relays } = program
-  const failing = relays
+function failuresOf({ relays }: Program): Symptoms['failures'] {
+  return relays
     .flatMap(({ tallies }) => tallies)
     .filter(({ attempts, failures }) => failures.reduce((sum, { count }) => sum + count, 0) >= attempts)
+    .flatMap(({ site, failures }) => failures.map((failure) => ({ ...failure, site })))
+}
+
+function symptomsOf(program: Program, { inputs, programs }: ServiceTest): Symptoms & { readonly program: Program } {
+  const { label, activity, settings, relays } = program
+  const hasFetched = activity.topicsOf('Fetch').length > 0
+  const timeout = () =>
+    inProject(program, (name) => placeInSources(settings.cwd, name, /^[^#\n]*\bconsumer_timeout_ms['"]? ?[=:]/m))
   return {
     program,
     label,
     lines: activity.complaints.lines,
     lastError: activity.complaints.lastError,
     hasExited: activity.exits.length > 0,
-    hasFetched: activity.topicsOf('Fetch').length > 0,
+    cleanEnd: hasFetched && activity.exits[0]?.isClean ? { timeout: timeout() } : undefined,
+    // Among several programs, one that has not fetched need not be a consumer.
+    inputs: programs.length === 1 ? inputs : program.awaitedTopics,
+    hasGroup: activity.hasGroup,
+    hasFetched,
     hasProduced: activity.topicsOf('Produce').length > 0,
     env: { ...process.env, ...clientVariables('set'), ...settings.env, ...assignedIn(settings.command) },
-    reads: readsOf(program),
-    failures: failing.flatMap(({ site, failures }) => failures.map((failure) => ({ ...failure, site }))),
+    reads:
+      inProject(program, (name) => readVariables(settings.cwd, name, { ...clientVariables(''), ...settings.env })) ??
+      [],
+    failures: failuresOf(program),
     emptyLookups: relays.flatMap(({ emptyLookups }) => emptyLookups),
   }
 }
@@ -106,11 +146,11 @@ function assignedIn(command: readonly string[]): Readonly<Record<string, string>
 }
 
 /** Only a file of services says that a folder is the service's own. Any other may be too large to read. */
-function readsOf({ settings: { name, cwd, env } }: Program): Symptoms['reads'] {
+function inProject<T>({ settings: { name } }: Program, read: (name: string) => T): T | undefined {
   try {
-    return name === undefined ? [] : readVariables(cwd, name, { ...clientVariables(''), ...env })
+    return name === undefined ? undefined : read(name)
   } catch (error) {
-    if (error instanceof ProjectError) return []
+    if (error instanceof ProjectError) return undefined
     throw error
   }
 }

@@ -7,7 +7,7 @@ import { refuse } from '../effects/findings.ts'
 import type { Input } from '../ledger.ts'
 import type { Service } from '../service.ts'
 import type { Depth } from '../tables/table-reader.ts'
-import { refusal, SAMPLE_ADVICE } from './not-tested.ts'
+import { refusal, SAMPLE_ADVICE, SETTLE_ADVICE } from './not-tested.ts'
 
 const INPUTS_MIN = 6
 /** A value that one input in ten gets is almost sure to show among so many. */
@@ -79,7 +79,7 @@ export async function learnEffects(service: Service, turns: readonly Batch[], wa
   }
   uneven ??= await learnShared(service)
   if (uneven !== undefined) {
-    const advice = uneven.place.kind === 'topic' ? USE_CHECK : 'Raise --settle, or leave the table out with --ignore.'
+    const advice = uneven.place.kind === 'topic' ? USE_CHECK : SETTLE_ADVICE
     const what = `the service wrote ${uneven.counts} to ${uneven.place.name} without any fault`
     throw await refusal(service, what, `Inputs from one line of the sample must have equally many. ${advice}`)
   }

@@ -12,7 +12,7 @@ import { failureOfCheck } from '../round-end.ts'
 import type { Service } from '../service.ts'
 import { notTested } from '../service-test.ts'
 import { judgeSteps } from '../sites/healthy-steps.ts'
-import { adviceFor, refusal, SAMPLE_ADVICE, summariesOf } from './not-tested.ts'
+import { adviceFor, GROUP_ADVICE, IDLE_ADVICE, refusal, SAMPLE_ADVICE, summariesOf } from './not-tested.ts'
 import {
   FIRST_OUTPUT_SETTLES,
   judgeReference,
@@ -28,7 +28,6 @@ const STARTED_MS = 2000
 const IDLE_MS = 2000
 /** A service that has shown no group may still commit. After this many ms, its rows are followed instead. */
 const GROUPLESS_MS = 12_000
-const IDLE_ADVICE = 'If its loop ends when no record comes, as with consumer_timeout_ms, let it poll again.'
 
 /** What the later rounds know about the service. */
 export interface Pace {
@@ -81,6 +80,8 @@ export async function warmUp(service: Service, warn: Warn): Promise<Pace> {
   service.effects.ofSteps = judgeSteps(service, service.effects.changedDatabases, warn)
   await judgeReference(service, inputs)
   for (const program of programs) {
+    const complaint = program.activity.complaints.errors.warning(program.label, inputs.length)
+    if (complaint !== undefined) warn(complaint)
     program.learn(
       ledger.inputs.length,
       feeder.lineCount,
@@ -104,7 +105,7 @@ async function refuseExit(service: Service): Promise<void> {
       throw await refusal(
         service,
         `${label} ${exit.how} without any fault`,
-        `It must keep running. ${exit.isClean ? IDLE_ADVICE : SAMPLE_ADVICE}`,
+        exit.isClean ? IDLE_ADVICE : `It must keep running. ${SAMPLE_ADVICE}`,
       )
   }
 }
@@ -220,7 +221,7 @@ async function awaitCommits(service: Service, inputs: readonly Input[], warn: Wa
     )
   }
   const advice = hasGroupId
-    ? `It has a group, but may fail on its input. ${SAMPLE_ADVICE}`
+    ? `${GROUP_ADVICE} ${SAMPLE_ADVICE}`
     : `Without --output or rows of its inputs, samsa needs the commits of a group.id to know when an input is done. ${SAMPLE_ADVICE}`
   throw await refusal(
     service,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { LogReader } from '../../../../../src/render/log-reader.ts'
-import { storyOf } from '../../../../../src/testing/live/rounds/report/story.ts'
+import { shortStoryLines, storyOf } from '../../../../../src/testing/live/rounds/report/story.ts'
 import { Timeline } from '../../../../../src/testing/live/rounds/timeline.ts'
 
 test('the story of a round has the error that follows a fault, even among many steps and repeated errors', () => {
@@ -22,4 +22,14 @@ test('the story of a round has the error that follows a fault, even among many s
     'ERROR probe 0 failed',
     'error dropped the invoice',
   ])
+})
+
+test('a short story has a repeated error once', () => {
+  const errors = [1, 2, 3].map((n) => ({
+    atUs: n,
+    who: 'shop 1',
+    what: `batch ${n} failed`,
+    severity: 'error' as const,
+  }))
+  expect(shortStoryLines(errors, 20)).toEqual([expect.stringMatching(/batch 1 failed \(repeated\)$/)])
 })

@@ -1,0 +1,42 @@
+import { expect, test } from 'vitest'
+import { placeInSources } from '../../../../../src/project/settings/read-variables.ts'
+import { idCandidatesIn } from '../../../../../src/record-files/ids/candidates.ts'
+import { init } from './init-in.ts'
+
+const shop = {
+  'requirements.txt': 'confluent-kafka\nfastapi\npsycopg\n',
+  'main.py': `import os, psycopg, uvicorn
+from confluent_kafka import Consumer, Producer
+class OrderRequest(BaseModel):
+    price: Price
+@app.post("/orders")
+def create(order: OrderRequest, request: Request):
+    request.headers.get("Idempotency-Key")
+    producer.produce('orders', order)
+if __name__ == '__main__':
+    psycopg.connect(os.getenv('DATABASE_URL', 'postgresql://shop@localhost:5432/shop'))
+    consumer.subscribe(['orders'])
+    consumer.poll(1)
+`,
+}
+
+test('a nested body goes to its route, and the header that it lacks is named', () => {
+  const { findings } = init(shop, { text: '{"price": {"net": {"euros": 1}, "tax": {"euros": 2}}}' })
+  expect(findings.join()).toMatch(/goes to POST .*\/orders.*names the header Idempotency-Key/)
+})
+
+test('a schema is not offered beside the migrations of the same tables', () => {
+  const table = 'CREATE TABLE orders (id text);'
+  const sql = { 'migrations/schema.sql': `DROP TABLE orders; ${table}`, 'migrations/versions/001_orders.sql': table }
+  expect(init({ ...shop, ...sql }, { target: 'orders' }).text).toMatch(/# setup: \[[^,]*001_orders.sql\]/)
+})
+
+test('the fields that may be ids are proposed, those with id in their name first', () => {
+  const value = { euros: 7.5, car: { brand: 'Volvo', vin: 'JT2BF22K1' }, id_account: 'first' }
+  expect(idCandidatesIn(JSON.stringify({ value }))).toEqual(['id_account', 'car.vin'])
+})
+
+test('the number of a line of code counts the comments above it', () => {
+  const { root } = init({ ...shop, 'main.py': `"""A\nshop."""\n# It polls.\n${shop['main.py']}` }, { target: 'orders' })
+  expect(placeInSources(root, 'main', /^import os/m)).toMatch(/main.py:4$/)
+})
