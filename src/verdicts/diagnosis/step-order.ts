@@ -263,14 +263,14 @@ export class StepOrder {
   }
 }
 
-/** The steps that come long after all work, and use a table that the inputs fill. A rare job may run only once. */
+/** The steps that come long after all work, and use a table that the inputs fill, perhaps by a function. A rare job may run only once. */
 function stepsOfJobs(healthy: readonly TrailStep[]): readonly TrailStep[] {
   const fills = healthy.filter(({ kind, marks, site }) => kind === 'write' && marks.length > 0 && !REMOVES.test(site))
-  const filled = new Set(fills.map(tableOf))
+  const filled = [...new Set(fills.map(tableOf))]
   return healthy.filter(
     (step, at) =>
       step.marks.length === 0 &&
-      filled.has(tableOf(step)) &&
+      filled.some((name) => name.includes(tableOf(step))) &&
       step.atUs - (healthy[at - 1]?.atUs ?? step.atUs) >= JOB_PAUSE_US,
   )
 }
