@@ -50,7 +50,7 @@ test('a sample that changes nothing as a record goes to the route, and an error 
 
 const KAFKA = `const kafka = new (require(${pathOfPackage('kafkajs')}).Kafka)({ brokers: ['kafka:29092'], logLevel: 0 })
   const producer = kafka.producer(), consumer = kafka.consumer({ groupId: 'g' })
-  const send = (topic, value) => producer.connect().then(() => producer.send({ topic, messages: [{ value }] }));`
+  const send = async (topic, value) => { await producer.connect(); await producer.send({ topic, messages: [{ value }] }) };`
 
 test('a sample that fits two topics is not placed, and an export goes to the topics that it names', async () => {
   const exported = (topic: string) =>
@@ -325,7 +325,8 @@ function enterCopier(rest: string): void {
 
 test('a timer that feeds the service is named, and its topic stays a candidate for the sample', async () => {
   enterCopier(`function handle() {}
-      setInterval(() => send('orders', String(Math.random())), 5000)
+      const tick = () => producer.send({ topic: 'orders', messages: [{ value: String(Math.random()) }] })
+      producer.connect().then(() => setInterval(tick, 5000))
       require('http').createServer((_, response) => send('pings', 'ping').then(() => response.end())).listen(4000)`)
   await expect(init('sample.jsonl')).rejects.toThrow(/keeps writing to orders itself.*--sample orders=sample.jsonl/s)
   const { problem } = await init('orders=sample.jsonl')

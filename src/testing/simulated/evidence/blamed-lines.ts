@@ -47,7 +47,7 @@ function originAmong(steps: readonly RunStep[], blamed: TrailStep): Origin {
 }
 
 /** Up to the first callback. */
-function directCalls(origin: Origin): Origin {
+export function directCalls(origin: Origin): Origin {
   const end = origin.findIndex(({ hasPassedCallback }, at) => at > 0 && hasPassedCallback)
   return end < 0 ? origin : origin.slice(0, end)
 }

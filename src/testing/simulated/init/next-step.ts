@@ -8,6 +8,7 @@ import { RepeatedErrors } from '../../../verdicts/needs/repeated-errors.ts'
 import type { Application, ApplicationRun } from '../application.ts'
 import type { ApplicationCode } from '../code/application-code.ts'
 import type { Simulation } from '../definition.ts'
+import { directCalls } from '../evidence/blamed-lines.ts'
 import { variablesReadIn } from './settings.ts'
 
 export interface NextStep {
@@ -87,7 +88,7 @@ function ownInputOf(
   if (!sends.some(({ place }) => fed.includes(place))) return undefined
   const steps = comparison!.steps()
   const places = sends.flatMap(({ site }) =>
-    code.linesOf(steps.findLast((step) => step.site === site)?.origin ?? []).slice(-1),
+    code.linesOf(directCalls(steps.findLast((step) => step.site === site)?.origin ?? [])).slice(-1),
   )
   return {
     topics: sends.map(({ place }) => place),
