@@ -180,7 +180,7 @@ function changesOfCode({ label, cleanEnd, ownInput }: Symptoms): readonly Need[]
     },
     ownInput && {
       todo: `switch off those sends for the test${ownInput.places.length > 0 ? `, at ${abridged(ownInput.places, NAMES_SHOWN)}` : ''}`,
-      evidence: `Even without any input, ${label} writes to ${abridged(ownInput.topics, NAMES_SHOWN)}, so the effects of the sample cannot be told from those of its own records.`,
+      evidence: `Even without any input, ${label} writes to ${abridged(ownInput.topics, NAMES_SHOWN)}, so its own records hide the effects of the sample.`,
     },
   ]
   return needs.flatMap((need) => (need === undefined ? [] : { ...need, kind: 'code' }))
