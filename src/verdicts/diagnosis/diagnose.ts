@@ -3,57 +3,26 @@
  * A mistake is named only if steps show it, and no rule takes what the others have left.
  */
 
+import type { Blame, Mistake } from './blame.ts'
 import { type Evidence, isEffect, isResponse, stepName, type TrailStep } from './evidence.ts'
 import type { StepOrder } from './step-order.ts'
 import { LEAVE } from './stopped-consumers.ts'
 import { UnfinishedWork } from './unfinished-work.ts'
 
-/** Each has a section in the recipes. */
-export type Mistake =
-  | 'early-commit'
-  | 'swallowed-error'
-  | 'exhausted-retries'
-  | 'ignored-timeout'
-  | 'partial-batch'
-  | 'overtaking-commit'
-  | 'unfinished-shutdown'
-  | 'abort-without-rewind'
-  | 'dual-write'
-  | 'early-removal'
-  | 'skipping-cursor'
-  | 'not-idempotent'
-  | 'regenerated-value'
-  | 'state-in-memory'
-  | 'race'
-  | 'stale-write'
-  | 'overtaking-retry'
-  | 'blocking-record'
-  | 'stopped-consumer'
-  | 'retried-commit'
-  | 'unhandled-error'
-  | 'reset-at-start'
-  | 'skipped-backlog'
-  | 'weak-acks'
-
-export interface Blame {
-  readonly mistake: Mistake
-  /** The step that has to change, and one that takes part. */
-  readonly step?: TrailStep | undefined
-  readonly other?: TrailStep | undefined
-  /** Set if other mistakes leave the same steps under this fault. */
-  readonly isTentative?: boolean
-  /** The steps that prove it. The finding shows them. */
-  readonly shown?: readonly (TrailStep | undefined)[]
-  /** How often and for how long the service has tried the step. */
-  readonly attempts?: number
-  readonly waitedUs?: number
-}
-
 /** A correct client may have a few commits on their way when it loses its membership. */
 const REFUSED_COMMITS_MAX = 3
+/** These concern the handling of an input. A job rightly does its work after the commit. */
+const OF_HANDLERS: readonly Mistake[] = ['early-commit', 'dual-write', 'partial-batch', 'overtaking-commit']
 
 /** Returns undefined if no mistake fits. */
 export function diagnose(evidence: Evidence, order: StepOrder): Blame | undefined {
+  const blame = blameFor(evidence, order)
+  const work = blame?.other ?? blame?.step
+  if (blame === undefined || work === undefined || !order.isOfJob(work)) return blame
+  return OF_HANDLERS.includes(blame.mistake) ? undefined : { ...blame, isOfJob: true }
+}
+
+function blameFor(evidence: Evidence, order: StepOrder): Blame | undefined {
   const { differences, disturbance, isStuck } = evidence
   const kind = differences[0]?.kind
   if (disturbance === 'garbage') return { mistake: 'blocking-record' }
@@ -86,6 +55,12 @@ function ofStandstill(evidence: Evidence, order: StepOrder): Blame | undefined {
   if (evidence.refusedCommits > REFUSED_COMMITS_MAX)
     return { mistake: 'retried-commit', step: order.after.findLast(isCommit) }
   const step = order.endlessRetry()
+  // If each attempt succeeds and its commit is refused, the record is not to blame.
+  if (
+    step?.fate === undefined &&
+    order.after.filter((each) => isCommit(each) && each.fate).length > REFUSED_COMMITS_MAX
+  )
+    return undefined
   if (step !== undefined) return { mistake: 'blocking-record', step, isTentative: step.fate !== 'failed' }
   return ofStoppedConsumer(evidence) ?? ofAbort(order)
 }
@@ -169,6 +144,8 @@ function ofLoss(evidence: Evidence, order: StepOrder, step = order.missing()!): 
 
 /** The input has come again, and the service has left this effect out. */
 function ofSkippedRepeat(order: StepOrder, repeat: TrailStep, effect: TrailStep): Blame | undefined {
+  const { struck } = order
+  if (struck?.site === effect.site && struck.fate === undefined && struck.marks.length === 0) return undefined
   const marker = order.markerFor(repeat)
   if (marker !== undefined) return { mistake: 'dual-write', step: marker, other: effect, shown: [marker, repeat] }
   const failure = order.failureBefore(repeat)
@@ -199,7 +176,7 @@ function ofWrongValue(evidence: Evidence, order: StepOrder, step: TrailStep): Bl
     return { mistake: other === undefined ? 'stale-write' : 'race', step, other, isTentative: true }
   }
   const surplus = order.surplusAt(step)
-  if (surplus > 0) return { mistake: 'not-idempotent', step }
+  if (surplus > 0) return order.lacksOtherWrite(step) ? undefined : { mistake: 'not-idempotent', step }
   if (surplus < 0 || order.earlyDone(step.process) !== undefined) return ofLoss(evidence, order)
   if (order.detour()?.kind === 'send') return ofOrder(evidence, order, step)
   const shown = order.writesFromMemory(step)

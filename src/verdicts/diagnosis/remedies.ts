@@ -1,14 +1,16 @@
 /** The cause and the remedy of each mistake, in the terms of the service and its client. */
 
 import type { Diagnosis } from '../findings/failure.ts'
+import type { Blame, Mistake } from './blame.ts'
 import { adviceOfClient, type ClientAdvice } from './client-advice.ts'
-import type { Blame, Mistake } from './diagnose.ts'
 import { type Evidence, isResponse, serverOf, stepName, type TrailStep } from './evidence.ts'
 
 interface Terms extends Evidence, Blame {
   readonly client: ClientAdvice
   /** Whether the blamed process gets its input as requests. */
   readonly responds: boolean
+  /** How the blamed step gets another attempt. */
+  readonly retry: string
 }
 
 type Words = readonly [cause: string, remedy: string]
@@ -17,6 +19,7 @@ const INBOX =
   "Insert the input's id into a table with a unique key in the same transaction, and skip this write if the id is already there."
 
 const FAIL_REQUEST = 'Respond with a status of 500, so that the sender repeats the request.'
+const KEEP_ROW = 'Leave the row as it is, so that the next run of the job takes it again, however often it has failed.'
 
 const words: Readonly<Record<Mistake, (terms: Terms) => Words>> = {
   'early-commit'({ step, other: work = step, client, responds }) {
@@ -26,17 +29,17 @@ const words: Readonly<Record<Mistake, (terms: Terms) => Words>> = {
       `${wait} Do not go on if it fails. ${responds ? 'Respond only after that.' : client.commit}`,
     ]
   },
-  'swallowed-error': ({ step, client, responds, disturbance }) => [
+  'swallowed-error': ({ step, client, retry, disturbance }) => [
     `${named(step)} ${disturbance === 'doubt' ? 'got no response, although it may have happened,' : 'failed,'} and the service gave it up and went on.`,
-    `Do not go on after this error. ${responds ? FAIL_REQUEST : client.retry}${step?.kind === 'send' ? ` Also check that the error reaches your code. ${client.send}` : ''}`,
+    `Do not go on after this error. ${retry}${step?.kind === 'send' ? ` Also check that the error reaches your code. ${client.send}` : ''}`,
   ],
-  'exhausted-retries': ({ step, attempts, waitedUs, client, responds }) => [
+  'exhausted-retries': ({ step, attempts, waitedUs, retry }) => [
     `${named(step)} failed ${attempts} times in ${seconds(waitedUs)}, and the service then gave it up and went on.`,
-    `An outage can outlast any number of retries and any timeout, so do not go on when they end. ${responds ? FAIL_REQUEST : client.retry}`,
+    `An outage can outlast any number of retries and any timeout, so do not go on when they end. ${retry}`,
   ],
-  'ignored-timeout': ({ step, waitedUs, client, responds }) => [
+  'ignored-timeout': ({ step, waitedUs, retry }) => [
     `${named(step)} had no result after ${seconds(waitedUs)}, and the service went on without it.`,
-    `Treat the end of the wait as an error. ${responds ? FAIL_REQUEST : client.retry}`,
+    `Treat the end of the wait as an error. ${retry}`,
   ],
   'partial-batch': ({ other, client }) => [
     `One commit covered several records, although ${named(other)} had been done only for some of them.`,
@@ -143,7 +146,9 @@ export function diagnosisOf(blame: Blame, evidence: Evidence): Diagnosis {
   const at = own.findIndex(({ site }) => site === step!.site)
   const distance = (each: TrailStep) => Math.abs(each.atUs - (own[at]?.atUs ?? 0))
   const [done] = own.filter(({ kind }) => kind === 'done').sort((a, b) => distance(a) - distance(b))
-  const terms = { client: adviceOfClient(evidence), responds: done !== undefined && isResponse(done) }
+  const client = adviceOfClient(evidence)
+  const responds = done !== undefined && isResponse(done)
+  const terms = { client, responds, retry: blame.isOfJob ? KEEP_ROW : responds ? FAIL_REQUEST : client.retry }
   const [cause, remedy] = words[mistake]({ ...evidence, ...blame, ...terms })
   return { mistake, site: step?.site, cause, remedy, ...(isTentative && { isTentative }) }
 }
@@ -158,7 +163,7 @@ function idempotence({ differences, responds, clientNames }: Terms): string {
   if (place.kind === 'table')
     return kind === 'changed'
       ? INBOX
-      : `Give the row a unique key from the ${responds ? 'request, such as its Idempotency-Key header' : "input's id (not its offset, which differs if a producer repeats it)"}, and use an upsert, in SQL with ON CONFLICT DO NOTHING. On a repeat, go on with the stored row.`
+      : `Give the row a unique key from the ${responds ? 'request, such as its Idempotency-Key header' : "input's id (not its offset, which differs if a producer repeats it)"}, and use an upsert, in SQL with ON CONFLICT DO NOTHING. On a repeat, go on with the stored row.${responds ? ' If the service already reads that header, put it into the sample.' : ''}`
   if (kind !== 'doubled' || responds)
     return 'Store the result of the first attempt under the id of the input, and use that for a repeat.'
   return clientNames.includes('ShareFetch')

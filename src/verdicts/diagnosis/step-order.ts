@@ -126,7 +126,7 @@ export class StepOrder {
   repeatWithout(process: string, sites: readonly string[]): TrailStep | undefined {
     const own = this.after.slice(1).filter((step) => step.process === process)
     const at = own.findLastIndex((step) => step.kind !== 'done' && this.isOfHurt(step) && this.isRepeat(step))
-    if (at < 0) return undefined
+    if (at < 0 || !this.#hasComeAgain(process)) return undefined
     const next = own.findIndex(
       (step, index) => index > at && step.marks.length > 0 && `${step.marks}` !== `${own[at]!.marks}`,
     )
@@ -141,10 +141,14 @@ export class StepOrder {
       .filter((step) => step.kind === 'write' && step.process === repeat.process)
       .filter((step) => !step.fate && !this.#rolledBack.has(step))
     const own = writes.filter(this.isOfHurt)
+    // A write that names no input must lie within the first attempt. Otherwise it may be a heartbeat.
+    const begun = steps.findIndex((step) => step.process === repeat.process && this.isOfHurt(step))
+    const exit = steps.findIndex(({ kind, who }, at) => at > begun && kind === 'exit' && who === steps[begun]?.who)
+    const attempt = new Set(steps.slice(begun, exit < 0 ? undefined : exit))
     return (
       own.find((step) => tableOf(step) === tableOf(repeat)) ??
       own[0] ??
-      writes.findLast(({ marks }) => marks.length === 0)
+      writes.findLast((step) => step.marks.length === 0 && attempt.has(step))
     )
   }
 
@@ -198,6 +202,29 @@ export class StepOrder {
     return last !== undefined && REMOVES.test(last.site) ? last : undefined
   }
 
+  /** Whether a poller or a timer takes this step, by what it finds in a table. No offset and no request waits for it then. */
+  isOfJob({ site, process }: TrailStep): boolean {
+    const isPoll = (step: TrailStep) =>
+      this.#polled.has(tableOf(step)) && /\b(SELECT|UPDATE|DELETE|find)/.test(step.site)
+    const own = this.#evidence.healthy.filter((step) => step.process === process)
+    const followsPoll: boolean[] = []
+    let isInJob = false
+    for (const step of own) {
+      if (step.kind === 'receive' || this.#fillsQueue(step)) isInJob = false
+      else if (isPoll(step) && step.marks.length === 0) isInJob = true
+      if (step.site === site) followsPoll.push(isInJob)
+    }
+    // The steps of a job and of the next input may mix.
+    return 2 * followsPoll.filter(Boolean).length > followsPoll.length
+  }
+
+  /** Whether another site that writes to the damaged place has taken effect less often than usual. */
+  lacksOtherWrite({ site }: TrailStep): boolean {
+    const { healthy, differences } = this.#evidence
+    const others = writersOf(differences[0]!.place, healthy).filter((each) => each !== site)
+    return others.some((each) => this.surplusAt(healthy.find((step) => step.site === each)!) < 0)
+  }
+
   /** The step that declares an input done, if it comes before all effects of this process even without a fault. */
   earlyDone(process: string): TrailStep | undefined {
     const own = this.#evidence.healthy.filter(
@@ -236,6 +263,13 @@ export class StepOrder {
     const again = this.after.filter((step) => !step.isStruck && step.kind !== 'done' && this.isRepeat(step))
     const endless = again.filter((step) => this.#excess.get(step)! >= ENDLESS_REPEATS)
     return again.findLast(({ fate }) => fate === 'failed') ?? endless.findLast(isEffect) ?? endless.at(-1)
+  }
+
+  /** A handler of errors may use a site twice. A new attempt also repeats the record, or the first step with it. */
+  #hasComeAgain(process: string): boolean {
+    const own = this.#evidence.steps.filter((step) => step.process === process && this.isOfHurt(step))
+    const first = own.find(({ kind }) => kind !== 'receive')
+    return own.some((step) => (step.kind === 'receive' || step.site === first?.site) && this.isRepeat(step))
   }
 
   #afterRestart({ process }: TrailStep): readonly TrailStep[] {

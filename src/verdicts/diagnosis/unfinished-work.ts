@@ -1,6 +1,6 @@
 /** Names the mistake if the steps show that an input was declared done while one of its effects had not succeeded. */
 
-import type { Blame } from './diagnose.ts'
+import type { Blame } from './blame.ts'
 import { type Evidence, isEffect, isResponse, overlap, type TrailStep } from './evidence.ts'
 import type { StepOrder } from './step-order.ts'
 

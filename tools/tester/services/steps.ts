@@ -203,17 +203,17 @@ export const stepKinds: Readonly<Record<string, StepKind>> = {
     target: 'topic',
     isRelayed: true,
     mayWait: true,
-    where: 'NOT is_sent',
+    where: 'is_sent = 0',
     code({ sql }) {
-      sql.create('id serial PRIMARY KEY, ref text UNIQUE, subject text, VALUE int, is_sent boolean DEFAULT false')
+      sql.create('id serial PRIMARY KEY, ref text UNIQUE, subject text, VALUE int, is_sent int DEFAULT 0')
       return sql.write('INSERT INTO TABLE (ref, subject, VALUE) VALUES (:id, :order, :amount) ON CONFLICT DO NOTHING')
     },
     background({ sql, place, column, bug }) {
       const isMarkedFirst = bug === 'mark-first'
       const take = isMarkedFirst
-        ? 'UPDATE TABLE SET is_sent = true WHERE NOT is_sent RETURNING *'
-        : 'SELECT * FROM TABLE WHERE NOT is_sent'
-      const mark = `\n    await ${sql.plain('UPDATE TABLE SET is_sent = true WHERE id = :id')}`
+        ? 'UPDATE TABLE SET is_sent = 1 WHERE is_sent = 0 RETURNING *'
+        : 'SELECT * FROM TABLE WHERE is_sent = 0'
+      const mark = `\n    await ${sql.plain('UPDATE TABLE SET is_sent = 1 WHERE id = :id')}`
       return `for (const { id, ref, subject, ${column} } of (await ${sql.plain(take)}).rows.sort((a, b) => a.id - b.id)) {
     await send('${place}', subject, { ref, ${column} })${isMarkedFirst ? '' : mark}
   }`

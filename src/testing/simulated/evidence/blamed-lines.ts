@@ -1,6 +1,6 @@
 /** Chooses the lines of a user's code that a finding shows. Only a recorded run knows the calls that have led to its steps. */
 
-import type { Mistake } from '../../../verdicts/diagnosis/diagnose.ts'
+import type { Mistake } from '../../../verdicts/diagnosis/blame.ts'
 import { isEffect, type TrailStep } from '../../../verdicts/diagnosis/evidence.ts'
 import type { CodeLine } from '../../../verdicts/findings/failure.ts'
 import type { ApplicationCode } from '../code/application-code.ts'

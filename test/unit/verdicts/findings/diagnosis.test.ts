@@ -368,3 +368,29 @@ test('the steps show the error that is new after the fault, and not one that the
   const { steps = [] } = explained('stuck', 'kill', 'send1', 'send1', {}, timeline)
   expect(steps.filter(({ severity }) => severity === 'error').map(({ what }) => what)).toEqual(['mail failed'])
 })
+
+test.for<readonly [string, string, Disturbance, string, string]>([
+  ['a total that another write lacks', 'changed db.orders', 'kill', 'insert1 update1', 'insert1* exit insert1'],
+  ['work whose commits are refused', 'stuck', 'backlog', 'send1 commit1', `send1* ${'send1 commit1! '.repeat(5)}`],
+  [
+    'a job that follows the commit',
+    'lost invoices',
+    'kill',
+    'insert1 commit1 select send1 select',
+    'insert1 select send1? commit1 exit',
+  ],
+])('no cause is given for %s', ([, damage, disturbance, healthy, steps]) => {
+  expect(explained(damage, disturbance, healthy, steps).diagnosis).toBeUndefined()
+})
+
+test('a site that a handler of errors uses again is no second delivery', () => {
+  const healthy = 'receive1 insert1 update1 send1 commit1'
+  const steps = 'receive1 insert1 update1 send1! update1 commit1'
+  expect(explained('lost invoices', 'error', healthy, steps).diagnosis!.mistake).toBe('swallowed-error')
+})
+
+test('a relay that gives a row up is not told to rethrow to its consumer', () => {
+  const healthy = 'insert1 commit1 select send1 delete1 select'
+  const { remedy } = explained('lost invoices', 'error', healthy, 'insert1 commit1 select send1! delete1').diagnosis!
+  expect(remedy).toContain('Leave the row as it is')
+})
