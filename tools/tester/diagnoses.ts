@@ -47,6 +47,9 @@ const expected: Readonly<Record<string, readonly [Culprit, ...mistakes: string[]
   'overtaken-retry': [() => [`send('${RETRY_TOPIC}'`], 'overtaking-retry'],
 }
 
+/** Without a transaction, a lock ends with its statement. So the steps that it should guard really race, or are overtaken. */
+const unlocked = [stepsThat(({ kind }) => kind !== 'inbox'), 'race', 'stale-write'] as const
+
 export interface Judged {
   /** A finding that says that its cause is not known is `unknown`, whatever line it shows. */
   readonly grade: 'right' | 'unknown' | 'wrong'
@@ -56,7 +59,8 @@ export interface Judged {
 /** The first line of the service that a finding shows must be one with the flaw. */
 export function judgeDiagnosis({ design, flaw }: Drawn, { name, mistake, lines }: Diagnosed): Judged {
   if (mistake === undefined) return { grade: 'unknown', text: name }
-  const [culprit, ...mistakes] = expected[flaw ?? ''] ?? [flawed]
+  const isUnlocked = flaw === 'no-transaction' && unlocked.some((each) => each === mistake)
+  const [culprit, ...mistakes] = isUnlocked ? unlocked : (expected[flaw ?? ''] ?? [flawed])
   if (!mistakes.includes(mistake)) return { grade: 'wrong', text: `${name}: ${mistake} is named` }
   if (lines === undefined) return { grade: 'right', text: name }
   const blamed = filesOf(design)['service.cjs'].toLowerCase().split('\n')[(lines[0] ?? 0) - 1]
