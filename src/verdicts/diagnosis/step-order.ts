@@ -302,10 +302,10 @@ function stepsOfJobs(healthy: readonly TrailStep[]): readonly TrailStep[] {
   const fills = healthy.filter(({ kind, marks, site }) => kind === 'write' && marks.length > 0 && !REMOVES.test(site))
   const filled = [...new Set(fills.map(tableOf))]
   return healthy.filter(
-    (step, at) =>
+    (step) =>
       step.marks.length === 0 &&
       filled.some((name) => name.includes(tableOf(step))) &&
-      step.atUs - (healthy[at - 1]?.atUs ?? step.atUs) >= JOB_PAUSE_US,
+      step.atUs - fills.at(-1)!.atUs >= JOB_PAUSE_US,
   )
 }
 

@@ -145,6 +145,13 @@ test.for<readonly [string, string, Disturbance, string, string]>([
     `call1 commit1 ${'.'.repeat(60)} update send1`,
     'call1 commit1 update send1!',
   ],
+  [
+    'early-removal update',
+    'lost invoices',
+    'error',
+    `call1 commit1 ${'.'.repeat(60)} end update send1`,
+    'call1 commit1 end update send1!',
+  ],
   ['swallowed-error send', 'lost invoices', 'outage', BOTH, 'insert1 send1! commit1 exit'],
   ['ignored-timeout send', 'lost invoices', 'kill', BOTH, 'insert1 send1? ... insert2 send2 commit12 exit'],
   ['early-commit send', 'lost invoices', 'kill', 'send1 .... commit1', 'send1? ..... commit1 exit'],
