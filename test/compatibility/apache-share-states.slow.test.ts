@@ -33,7 +33,10 @@ async function startBoth() {
   const ours = sceneAt(address.port, 'work')
   const gone = sceneAt(address.port, 'gone')
   for (const scene of [ours, gone]) await scene.prepare()
-  const theirs = sceneAt((await startApache(APACHE, voters, settings)).port, 'work')
+  const apache = await startApache(APACHE, voters, settings)
+  const theirs = sceneAt(apache.port, 'work')
+  // It is unfenced before its port is open.
+  await expect.poll(apache.said, { timeout: 600_000 }).toContain('Kafka Server started')
   await expect.poll(() => image.broker(APACHE)?.fenced, { timeout: 600_000 }).toBe(false)
   const move = async (name: string, to: number): Promise<void> => {
     const topics = [{ name, partitions: [{ partitionIndex: 0, replicas: [to] }] }]
