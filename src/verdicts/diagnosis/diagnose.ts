@@ -123,8 +123,9 @@ function ofLoss(evidence: Evidence, order: StepOrder, step = order.missing()!): 
   if (early !== undefined) return early
   const refused = struck?.fate === 'failed' ? [struck.site] : []
   const again = order.repeatWithout(step.process, [step.site, ...refused])
-  // What follows the commit of an input belongs to a later event of its entity.
-  const doneAt = work === undefined ? -1 : order.after.indexOf(work.done)
+  // What follows the commit of an input belongs to a later event of its entity, unless the input was put aside or refused.
+  const comesBack = order.detour()?.kind === 'send' || (hasGoneOn(evidence, order) && work && isResponse(work.done))
+  const doneAt = work === undefined || comesBack ? -1 : order.after.indexOf(work.done)
   const repeat = doneAt >= 0 && order.after.includes(again!, doneAt) ? undefined : again
   const isDoneByRepeat = repeat !== undefined && repeat.atUs <= (work?.done.atUs ?? 0)
   if (work?.held !== undefined && !isDoneByRepeat && !hasGoneOn(evidence, order)) return work.blame()

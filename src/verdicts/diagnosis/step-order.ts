@@ -265,11 +265,11 @@ export class StepOrder {
     return again.findLast(({ fate }) => fate === 'failed') ?? endless.findLast(isEffect) ?? endless.at(-1)
   }
 
-  /** A handler of errors may use a site twice. A new attempt also repeats the record, or the first step with it. */
+  /** A handler of errors may use a site twice. A new attempt also repeats the record, or its first read or effect. */
   #hasComeAgain(process: string): boolean {
     const own = this.#evidence.steps.filter((step) => step.process === process && this.isOfHurt(step))
-    const first = own.find(({ kind }) => kind !== 'receive')
-    return own.some((step) => (step.kind === 'receive' || step.site === first?.site) && this.isRepeat(step))
+    const firstSites = [own.find(({ kind }) => kind === 'read'), own.find(isEffect)].map((step) => step?.site)
+    return own.some((step) => (step.kind === 'receive' || firstSites.includes(step.site)) && this.isRepeat(step))
   }
 
   #afterRestart({ process }: TrailStep): readonly TrailStep[] {

@@ -131,7 +131,13 @@ export class UnfinishedWork {
   #waitedUs(): number | undefined {
     const { held, done } = this
     if (held === undefined) return undefined
-    const later = this.#before.slice(this.#before.indexOf(held) + 1)
+    // A relay goes on with earlier rows meanwhile.
+    const since = this.#before.slice(this.#before.indexOf(held) + 1)
+    const bySite = new Map(since.map((step) => [step.site, step]))
+    const ofJobs = [...bySite.values()].flatMap((step) =>
+      isEffect(step) && step.site !== held.site && this.#order.isOfJob(step) ? step.site : [],
+    )
+    const later = since.filter(({ site }) => !ofJobs.includes(site))
     const next = later.find((step) => step.marks.length > 0 && step.kind !== 'receive' && step.site !== held.site)
     const other = later.find((step) => step.site === held.site && !this.#own.includes(step))
     const endUs = Math.min(...[next, other, done].map((step) => step?.atUs ?? Number.POSITIVE_INFINITY))

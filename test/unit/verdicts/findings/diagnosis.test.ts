@@ -401,3 +401,14 @@ test('a relay that gives a row up is not told to rethrow to its consumer', () =>
   const { remedy } = explained('lost invoices', 'error', healthy, 'insert1 commit1 select send1! delete1').diagnosis!
   expect(remedy).toContain('Leave the row as it is')
 })
+
+test('an input that comes back from a topic for retries is a repeat, although it follows a commit', () => {
+  const steps = 'insert1 send1! retry1 commit1 insert1 commit1'
+  expect(explained('lost invoices', 'error', BOTH, steps).diagnosis!.mistake).toBe('dual-write')
+})
+
+test("a relay's sends do not end the wait for a statement that hangs", () => {
+  const healthy = 'insert1 commit1 select send1 delete1 select'
+  const steps = `insert2 insert1? select send2 delete2 ${'.'.repeat(20)} commit1 exit`
+  expect(explained('lost invoices', 'outage', healthy, steps).diagnosis!.mistake).toBe('ignored-timeout')
+})
