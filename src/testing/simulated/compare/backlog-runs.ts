@@ -5,10 +5,9 @@ import { compare } from '../../../verdicts/judge/differences.ts'
 import type { Expectation } from '../../../verdicts/judge/expectation.ts'
 import { ApplicationError } from '../application-error.ts'
 import type { Baseline } from './comparison.ts'
-import type { Learned } from './healthy-runs.ts'
+import { type Learned, whyNotTested } from './healthy-runs.ts'
+import { LATE_MS } from './search-limits.ts'
 
-/** Runs are at least this long if some effects come late. */
-const LAGGING_MS = 130_000
 /** The lines of a sample that are sent only once count for more in a short run. */
 const SHARE_KEPT = 0.9
 
@@ -19,7 +18,7 @@ export async function backlogBaseline(
   learning: Promise<Learned>,
 ): Promise<Baseline | string> {
   const learned = await learning.catch((error: unknown) => {
-    if (error instanceof ApplicationError) return error.message.replace(/^NOT TESTED: /, '')
+    if (error instanceof ApplicationError) return whyNotTested(error)
     throw error
   })
   if (typeof learned === 'string') return `with that many inputs, ${learned}`
@@ -31,7 +30,7 @@ export async function backlogBaseline(
   if (short !== undefined)
     return `with that many inputs, the healthy runs do not agree on ${short}, or end before it is complete`
   // Only a service that falls idle shows when it has finished.
-  const mayLag = quietMs === 0 || busyMs + timerMs >= LAGGING_MS
+  const mayLag = quietMs === 0 || busyMs + timerMs >= LATE_MS.endless
   if (mayLag && atOnce !== undefined && compare(expectation, atOnce).differences.some(({ kind }) => kind === 'lost'))
     return 'the service works in the background, and has not finished a backlog when a healthy run ends'
   // The usual runs say what cannot be judged, and how the service behaves. A backlog may stall it even without a fault.

@@ -216,6 +216,11 @@ export function checkHealthy(observed: Observed | undefined): void {
   if (observed?.trouble !== undefined) throw notTested(`without any fault, ${observed.trouble}`)
 }
 
+/** The message of an error of the healthy runs, without its heading. */
+export function whyNotTested({ message }: ApplicationError): string {
+  return message.replace(/^NOT TESTED: /, '')
+}
+
 function notTested(why: string): ApplicationError {
   return new ApplicationError(`NOT TESTED: ${why}`)
 }

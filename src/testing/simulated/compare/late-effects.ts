@@ -13,8 +13,8 @@ import { ignorable } from '../../../verdicts/report/verdict-words.ts'
 import type { Application } from '../application.ts'
 import { ApplicationError } from '../application-error.ts'
 import type { SlowTimer } from '../sandbox/time/timers.ts'
-import { type Learned, NothingExpected } from './healthy-runs.ts'
-import { compareOptionsOf } from './search-limits.ts'
+import { type Learned, NothingExpected, whyNotTested } from './healthy-runs.ts'
+import { compareOptionsOf, LATE_MS } from './search-limits.ts'
 
 export interface RunLengths {
   /** That of most runs. */
@@ -28,8 +28,6 @@ export interface RunLengths {
   readonly unjudged: readonly Unjudged[]
 }
 
-/** All runs wait for effects that come this long after the work, as those of a buffer do. A service that is never idle costs more. */
-const LATE_MS = { idle: 360_000, endless: 130_000 }
 /** For the recovery from an outage, and for the work of a timer. */
 const MARGIN_MS = 120_000
 
@@ -62,7 +60,7 @@ export async function runLengths(
     return { ...lengths, profile, slow: { timerMs, learned: await application.learned(long, host) } }
   } catch (error) {
     if (!(error instanceof ApplicationError)) throw error
-    const reason = `runs that wait for ${spanOf(timerMs)} cannot be compared (${error.message.replace(/^NOT TESTED: /, '')})`
+    const reason = `runs that wait for ${spanOf(timerMs)} cannot be compared (${whyNotTested(error)})`
     return { profile, watchedMs: lateMs, outageMs: 0, unjudged: [lateEffects(reason, 'mend that')] }
   }
 }

@@ -12,6 +12,9 @@ export interface SimulatedCompareOptions extends CompareOptions {
   readonly timerMs?: number
 }
 
+/** All runs wait for effects that come this long after the work, as those of a buffer do. A service that is never idle costs more. */
+export const LATE_MS = { idle: 360_000, endless: 130_000 }
+
 const defaults = { outageMs: 900_000, backlog: 250, timerMs: 86_400_000 }
 
 export function compareOptionsOf({
