@@ -42,6 +42,7 @@ const files = {
   '8416bc6f': '8416bc6f/names.json',
   '3f57c664': '3f57c664/names.json',
   a87152d1: 'a87152d1/names.json',
+  '389249db': '389249db/names.json',
 }
 const releases = Object.entries(files).map(([commit, file]) => {
   return { commit, released: JSON.parse(readFileSync(new URL(file, import.meta.url), 'utf8')) as Released }

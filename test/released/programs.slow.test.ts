@@ -24,7 +24,7 @@ test('the exports of 265845d load, and its stream processor prints what it did',
   expect(stdout).toBe('/cart, minute 0: 1\n/home, minute 0: 3\n/cart at second 20 is late\n')
 })
 
-test.for(['8416bc6f', '3f57c664', 'a87152d1'])('the exports of %s load', async (commit) => {
+test.for(['8416bc6f', '3f57c664', 'a87152d1', '389249db'])('the exports of %s load', async (commit) => {
   const imports = ['exports', 'exports-fast-check', 'exports-sim'].flatMap((name) => [
     '--import',
     new URL(`${commit}/programs/${name}.ts`, import.meta.url).href,

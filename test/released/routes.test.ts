@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import { routes } from '../../src/testing/control/routes/table.ts'
 import type { Schema } from '../../src/testing/control/schema.ts'
 
-const released = ['8416bc6f', '3f57c664', 'a87152d1'].flatMap((commit) => {
+const released = ['8416bc6f', '3f57c664', 'a87152d1', '389249db'].flatMap((commit) => {
   const byLine = JSON.parse(readFileSync(new URL(`${commit}/routes.json`, import.meta.url), 'utf8'))
   return Object.keys(byLine).map((line) => [line, commit, byLine[line]] as const)
 })
