@@ -38,7 +38,7 @@ test('a confirmed order is written once, whatever the faults', async () => {
   // Shrinking would make the ids equal.
   const acts = fc.record({ id: fc.noShrink(fc.uuid()), total: fc.nat(1000) })
   await assertUnderFaults({ ...shopUnderFaults, acts })
-}, 30_000)
+}, 120_000)
 
 test('a regression test: the response to an order is lost', async () => {
   await assertUnderFaults({

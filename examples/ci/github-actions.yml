@@ -1,6 +1,7 @@
 # A nightly campaign of 2 000 new seeds on four machines. Copy this file to .github/workflows/.
 # For more machines, extend the list of shards. To test your own service, add --app FILE.
-# These seeds come after its table of faults, so also run this on each push: samsa chaos --app FILE --strict
+# These seeds come after its table of faults, which the merge allows, so also run this on each push:
+#   samsa chaos --app FILE --strict
 name: Chaos
 
 on:
@@ -58,7 +59,7 @@ jobs:
           pattern: shard-*
           path: shards
       - name: Merge the shards
-        run: npx --no-install samsa merge shards/* --report campaign --junit campaign/junit.xml
+        run: npx --no-install samsa merge shards/* --allow-incomplete --report campaign --junit campaign/junit.xml
       - uses: actions/upload-artifact@v4
         if: ${{ !cancelled() }}
         with:

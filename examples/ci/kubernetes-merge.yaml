@@ -1,5 +1,5 @@
 # Merges the results of `kubernetes-shards.yaml` when that Job is complete. It fails if a seed failed or a shard is missing.
-# If the shards test your own service with --app, --strict also fails an incomplete result.
+# If the shards test your own service with --app, it also fails if the result is incomplete.
 apiVersion: batch/v1
 kind: Job
 metadata:

@@ -57,7 +57,8 @@ function project(ids: keyof typeof idForms, kind: string, samples = {}): string 
   })
 }
 
-const simulated = (file: string, seeds: number) => run('chaos', `--app=${file}`, '--jobs=1', `--seeds=${seeds}`)
+const simulated = (file: string, seeds: number) =>
+  run('chaos', `--app=${file}`, '--jobs=1', `--seeds=${seeds}`, '--allow-incomplete')
 
 function inRealTime(ids: keyof typeof idForms, kind: string) {
   const folder = dirname(project(ids, kind))

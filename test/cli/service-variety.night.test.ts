@@ -27,8 +27,8 @@ test.for<[string, string, number, RegExp]>([
   [
     'fan-out',
     '--sample sample --time 1s',
-    0,
-    /^(?!.*PASSED).*INCOMPLETE: \d+ faults of the table were not tried\. 2 of \d\d.*sample: 2, 0.*--strict/s,
+    1,
+    /^(?!.*PASSED).*INCOMPLETE: \d+ faults of the table were not tried\. 2 of \d\d.*sample: 2, 0.*--complete/s,
   ],
   ['off-by-one', '--only kill-after-commit', 0, /PASSED/],
   ['transactional', '--expect exactly-once --only kill-before-commit', 0, /none lost and none repeated/],
@@ -105,7 +105,7 @@ test.for<[string, number, RegExp]>([
     10,
     /passed +kill-after-commit.*FAILED +kill-before-commit.*CHECK FAILED.*\| counting\n {2}Repeat it: .* --only check-/s,
   ],
-  ['true --only kill-before-commit', 0, /WARNING: The check passed before/],
+  ['true --only kill-before-commit --allow-incomplete', 0, /WARNING: The check passed before/],
   ['false', 1, /NOT TESTED: the check exited with code 1 without any fault/],
 ])('--check %s exits with %i', ([check, code, said]) => expectRun(`--check ${check}`, service('file'), code, said))
 

@@ -50,9 +50,10 @@ test('strict shards try every cell, and an unjudged effect reaches their merge w
     expect(shard.code, shard.stdout).toBe(1)
   }
   const stdout = expect.stringMatching(/(?=.*^INCOMPLETE: 1 effect was not judged).*^UNJUDGED: invoices.*euros/ms)
-  expect(await run('merge', '1.json', '2.json')).toMatchObject({ code: 0, stdout })
+  expect(await run('merge', '1.json', '2.json')).toMatchObject({ code: 1, stdout })
+  expect(await run('merge', '1.json', '2.json', '--allow-incomplete')).toMatchObject({ code: 0, stdout })
   expect(await run('merge', '1.json', '2.json', '--strict')).toMatchObject({ code: 1, stdout })
-  expect(await run('replay', '1', app)).toMatchObject({ code: 0, stdout })
+  expect(await run('replay', '1', app)).toMatchObject({ code: 1, stdout })
   expect(readFileSync(path('1.json'), 'utf8')).not.toContain(SECRET)
 }, 180_000)
 

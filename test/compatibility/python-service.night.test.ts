@@ -44,6 +44,7 @@ test('the service that works before it commits passes', async ({ skip }) => {
   await assertUnderFaults({
     ...billing,
     command: [python, program],
+    allowIncomplete: true,
     onReport: (given) => {
       report = given
     },

@@ -61,7 +61,7 @@ test('services with the usual packages for HTTP run the same way twice, without 
 
 test("a service on Confluent's client runs the same way twice without its native part", async ({ skip }) => {
   skip(!hasClients || newerNode === undefined, WHY_NOT)
-  const options = ['--seeds', '1', '--twice', '--verbose', '--jobs', '1', '--report', report]
+  const options = ['--seeds', '1', '--allow-incomplete', '--twice', '--verbose', '--jobs', '1', '--report', report]
   const { code, stdout } = await samsa(newerNode!, ['chaos', '--app', 'librdkafka/billing.sim.mjs', ...options])
   expect(code, stdout).toBe(0)
   expect(stdout).toMatch(/billing calls bank.example.*billing commits.*billing sends/)

@@ -5,14 +5,14 @@ import { unjudgedOf, warningsOf } from '../../sim/report/application-counts.ts'
 import type { ChaosReport } from '../../sim/report/chaos-report.ts'
 import { INCOMPLETE, inCompare, unjudgedLines } from '../../verdicts/report/completeness.ts'
 import { acceptedLines, findingAnnotation } from '../../verdicts/report/finding-report.ts'
-import { acceptedIn, campaignShortfall } from './application/cell-results.ts'
+import { acceptedIn, campaignShortfall, failsForGaps } from './application/cell-results.ts'
 import { seedFindings } from './application/seed-findings.ts'
 import { findingsOf } from './findings.ts'
 
 /** Returns one workflow command for each finding and warning, to be printed on standard output. */
 export function annotationLines(report: ChaosReport): readonly string[] {
   const warning = (title: string, ...lines: readonly string[]): Annotation => ({ level: 'warning', title, lines })
-  const shortfall = report.strictFor === undefined ? campaignShortfall(report) : undefined
+  const shortfall = failsForGaps(report) ? undefined : campaignShortfall(report)
   const stale = acceptedIn(report).filter(({ isStale }) => isStale)
   return annotationCommands([
     ...seedFindings(report).map((finding) => fromRoot(findingAnnotation(finding), report)),

@@ -5,8 +5,8 @@ import { unjudgedOf } from '../../sim/report/application-counts.ts'
 import { withVerdict } from '../../sim/report/category-words.ts'
 import { type ChaosReport, shrunkFailuresOf } from '../../sim/report/chaos-report.ts'
 import { storyLines, whatIsWrong } from '../../sim/report/story.ts'
-import { INCOMPLETE, inCompare, unjudgedLines } from '../../verdicts/report/completeness.ts'
-import { campaignShortfall, missedClause } from './application/cell-results.ts'
+import { COMPLETENESS, INCOMPLETE, inCompare, unjudgedLines } from '../../verdicts/report/completeness.ts'
+import { campaignShortfall, failsForGaps } from './application/cell-results.ts'
 import { type Cause, gravestCauses } from './causes.ts'
 import { differenceLines } from './tally.ts'
 
@@ -25,7 +25,6 @@ export interface Finding {
 /** The check that `--twice` adds. */
 export const DETERMINISM = 'every seed runs the same way twice'
 const COMPLETION = 'the campaign runs all its seeds'
-const STRICTNESS = 'every fault is tried, and every effect is judged'
 const SEEDS_SHOWN_MAX = 20
 
 /** Returns every reason for which the campaign has failed, except the `seedFindings` of an application. */
@@ -42,11 +41,10 @@ export function findingsOf(report: ChaosReport): readonly Finding[] {
     const message = `the campaign was interrupted after ${counted(report.seeds, 'seed')}`
     findings.push({ name: COMPLETION, check: COMPLETION, kind: 'interruption', message, details: [] })
   }
-  const shortfall = report.strictFor === undefined ? missedClause(report) : campaignShortfall(report)
-  if (shortfall !== undefined) {
-    const message = `${INCOMPLETE}: ${shortfall}`
+  if (failsForGaps(report)) {
+    const message = `${INCOMPLETE}: ${campaignShortfall(report)}`
     const details = unjudgedLines(unjudgedOf(report), inCompare)
-    findings.push({ name: STRICTNESS, check: STRICTNESS, kind: 'incomplete', message, details })
+    findings.push({ name: COMPLETENESS, check: COMPLETENESS, kind: 'incomplete', message, details })
   }
   return findings
 }

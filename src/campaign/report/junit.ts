@@ -8,10 +8,10 @@ import { type JunitCase, junitDocument } from '../../render/junit.ts'
 import { unjudgedOf, warningLines } from '../../sim/report/application-counts.ts'
 import type { ChaosReport } from '../../sim/report/chaos-report.ts'
 import { checkedInvariants } from '../../sim/report/invariant-catalog.ts'
-import { inCompare, unjudgedCases } from '../../verdicts/report/completeness.ts'
+import { allowedGapCase, INCOMPLETE, inCompare, unjudgedCases } from '../../verdicts/report/completeness.ts'
 import { acceptedLines, findingCase } from '../../verdicts/report/finding-report.ts'
 import { tableCases } from '../../verdicts/report/table-report.ts'
-import { acceptedIn, tableOf } from './application/cell-results.ts'
+import { acceptedIn, campaignShortfall, failsForGaps, tableOf } from './application/cell-results.ts'
 import { seedFindings } from './application/seed-findings.ts'
 import { planOptions } from './causes.ts'
 import { DETERMINISM, type Finding, findingsOf } from './findings.ts'
@@ -43,7 +43,9 @@ function testCases(report: ChaosReport): readonly JunitCase[] {
       if (runs > 0) return { name, outcome: 'passed' }
       return { name, outcome: 'skipped', message: 'no run checked this' }
     })
+  const shortfall = failsForGaps(report) ? undefined : campaignShortfall(report)
   return [
+    ...(shortfall === undefined ? [] : [allowedGapCase(`${INCOMPLETE}: ${shortfall}`)]),
     ...seedFindings(report).map(findingCase),
     ...findings.map(failedCase),
     ...others,

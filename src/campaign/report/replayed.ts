@@ -32,6 +32,14 @@ export function unfiredFaults({ faults }: Plan, { struck }: Pick<RunResult, 'str
   })
 }
 
+/** What keeps the run of an application from being a pass, or undefined. */
+export function replayShortfall(plan: Plan, result: RunResult): string | undefined {
+  if (plan.application === undefined) return undefined
+  // A random seed often has faults that never fire, but a cell or a saved failure needs all of its own.
+  const isMissed = unfiredFaults(plan, result).length > 0 && (plan.failure ?? plan.application.cell) !== undefined
+  return isMissed ? 'the run did not reach its fault' : shortfallOf([], unjudgedOf(result))
+}
+
 /** The verdict of a replay. */
 export function replayLines(plan: Plan, result: RunResult): readonly string[] {
   const { violations } = result
@@ -47,9 +55,7 @@ export function replayLines(plan: Plan, result: RunResult): readonly string[] {
   const unfired = unfiredFaults(plan, result)
   const ofAll = `${unfired.length} of ${counted(plan.faults.length, 'fault')}`
   const unjudged = unjudgedOf(result)
-  // A random seed often has faults that never fire, but a cell or a saved failure needs all of its own.
-  const isMissed = unfired.length > 0 && (plan.failure ?? plan.application?.cell) !== undefined
-  const shortfall = isMissed ? 'the run did not reach its fault' : shortfallOf([], unjudged)
+  const shortfall = replayShortfall(plan, result)
   const accepted = [...countsOf(result, 'accepted').keys()]
   const ofApplication =
     shortfall === undefined ? 'No check failed.' : `${INCOMPLETE}: ${shortfall}, and no check failed.`

@@ -55,7 +55,7 @@ export function passClause(report: ChaosReport): string {
   const apart = countsOf(report, 'accepted').size === 0 ? '' : ', apart from what is accepted'
   const shortfall = campaignShortfall(report)
   if (shortfall !== undefined) return `${INCOMPLETE}: ${shortfall}, and no check failed${apart}`
-  return `No check ${report.strictFor === 'shard' ? 'of this shard ' : ''}failed${apart}`
+  return `No check ${report.isShard ? 'of this shard ' : ''}failed${apart}`
 }
 
 /** How many runs their limit of events did not end. */

@@ -21,13 +21,12 @@ import { withFailure } from '../plan-file.ts'
 /** Plans are large, so a report keeps them for at most this many failed seeds. */
 const PLANS_KEPT_MAX = 200
 
-export interface ReportParts {
+export interface ReportParts extends Pick<ChaosReport, 'isShard' | 'allowedGaps'> {
   readonly totals: CampaignTotals
   readonly mutant: string | null
   readonly topology?: PlanChoice | undefined
   /** See `ChaosReport`. */
   readonly seedOptions?: string
-  readonly strictFor?: ChaosReport['strictFor']
   readonly from: number
   readonly twice: boolean
   readonly wallMs: number

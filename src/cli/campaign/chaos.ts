@@ -27,7 +27,7 @@ export async function chaos(options: ChaosOptions, provenance: Provenance): Prom
   const { report, printedSeeds } = await campaignReport(options, mutant, provenance)
   await publish(report, chaosJson(report), { ...options, printedSeeds }, outputs)
   annotate(report)
-  return outputs.exitCode(exitCodeOf(report, options.complete))
+  return outputs.exitCode(exitCodeOf(report))
 }
 
 /** A shard writes no annotations, because `samsa merge` writes one for each cause. */
@@ -37,10 +37,9 @@ async function runShard(options: ChaosOptions, shard: Shard, provenance: Provena
   const { mutant, outputs } = prepare(own)
   const runHashes: string[] = []
   const { report, totals, topology, whole, printedSeeds } = await withPlans(own, mutant, async (pool, topology) => {
-    const whole = {
-      ...given,
-      seeds: Math.max(given.seeds, options.strict ? cellsFrom(given.from, applicationOf(topology)?.search) : 0),
-    }
+    const needsAll = options.strict || options.seeds === undefined
+    const seedsMin = needsAll ? cellsFrom(given.from, applicationOf(topology)?.search) : 0
+    const whole = { ...given, seeds: Math.max(given.seeds, seedsMin) }
     const chosen = {
       ...options,
       ...seedsOfShard(whole, shard),

@@ -69,9 +69,10 @@ export function addChaos(program: Command, argv: readonly string[], done: Done):
     .option('--only-extension', 'check only the invariants of that file, and not the built-in ones')
     .option(
       '--complete',
-      'for a command, or --app with compare: try each fault at each site, and exit with 1 if one stays untried',
+      'for a command, or --app with compare: try each fault at each site, also after a failure and whatever --seeds says',
     )
-    .option('--strict', 'like --complete, and also exit with 1 if an effect stays unjudged; for CI')
+    .option('--strict', 'like --complete, and nothing may stay untried or unjudged; for CI')
+    .addOption(allowIncompleteOption())
     .option('--twice', 'run each seed twice and check that both runs are identical')
     .option('--controllers <n>', 'only clusters with this many controllers (1 to 5)', integerIn(1, CONTROLLERS_MAX))
     .option('--brokers <n>', 'only clusters with this many brokers (0 to 5)', integerIn(0, BROKERS_MAX))
@@ -89,7 +90,7 @@ export function addChaos(program: Command, argv: readonly string[], done: Done):
     .option('--junit <file>', 'write the result as JUnit XML')
     .option('--report <dir>', 'the folder of the report (default: a folder in reports/chaos)')
   addServiceOptions(command).action(async () => {
-    // The default holds only for a command that need not try everything, which its plan decides.
+    // The default holds only for a command that may be incomplete, which its plan decides.
     if (command.getOptionValueSource('time') === 'default')
       command.setOptionValueWithSource('time', undefined, 'default')
     if (testsService(command, argv)) {
@@ -111,8 +112,9 @@ export function addMerge(program: Command, argv: readonly string[], done: Done):
     )
     .option(
       '--strict',
-      'for a command, or --app with compare: exit with 1 if a fault stays untried or an effect unjudged',
+      'for a command: also exit with 1 if a shard that ran without --strict has only warned of a finding',
     )
+    .addOption(allowIncompleteOption())
     .option('--verbose', 'also print the table of sites, and every warning')
     .option('--json <file>', 'write the result as JSON')
     .option('--junit <file>', 'write the result as JUnit XML')
@@ -145,6 +147,7 @@ export function addReplay(program: Command, done: Done): void {
     .option('--with <services>', 'also run these services, separated by commas: registry, mirror, processors')
     .option('--default-plans', 'give a mutant the same plans as the correct broker')
     .option('--search [runs]', 'if the plan does not fail, try nearby fault timings (default: 500 runs)', count)
+    .addOption(allowIncompleteOption())
     .option('--json', 'print one JSON object instead of the timeline')
     .option('--html <file>', 'write a page that shows the run in a browser, step by step')
     .action(async (what: string, options: ReplayOptions) => {
@@ -184,6 +187,11 @@ export function addDemo(program: Command, argv: readonly string[], done: Done): 
       const { demo } = await import('./demo.ts')
       done(await demo(options, provenanceOf(argv)))
     })
+}
+
+function allowIncompleteOption(): Option {
+  const description = 'for a service: exit with 0 although a fault stays untried or an effect unjudged'
+  return new Option('--allow-incomplete', description).conflicts('strict')
 }
 
 export function jobsOption(description: string): Option {

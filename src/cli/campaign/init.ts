@@ -85,7 +85,7 @@ async function initSimulation(request: InitRequest): Promise<ExitCode> {
       : `Nothing can be tested until ${emptySample} has real input. Fill it in, and then run`
   if (size !== undefined) process.stdout.write(`${forecastOf(size)}\n`)
   process.stdout.write(`${heading}:\n  ${command}\n`)
-  process.stdout.write(`In CI, where an incomplete result should fail too, run:\n  ${command} --strict\n`)
+  process.stdout.write(`In CI, run:\n  ${command} --strict\n`)
   return ExitCode.ok
 }
 

@@ -21,7 +21,7 @@ import { isBenchResult, readShardField, readShardFile, type ShardResult, thisBui
 import { completeShards } from './shard-set.ts'
 
 export interface MergeOptions extends OutputOptions {
-  /** Fails if a cell of any shard, or of none, is untried, or if anything is unjudged. */
+  /** For the shards of a command, a finding that was only a warning in its shard leaves its cell untried. */
   readonly strict?: boolean
 }
 
@@ -87,7 +87,7 @@ function mergedReport(
     mutant,
     topology,
     seedOptions: seedOptions(topology),
-    strictFor: options.strict ? 'all' : undefined,
+    allowedGaps: options.allowIncomplete ? 'all' : undefined,
     twice,
     wallMs: shards.reduce((sum, { wallMs }) => sum + wallMs, 0),
     wasInterrupted: false,

@@ -3,7 +3,7 @@
 import { readdirSync } from 'node:fs'
 import { basename } from 'node:path'
 import { annotationLines } from '../../campaign/report/annotations.ts'
-import { boundsOf, campaignShortfall, missedClause, tableOf } from '../../campaign/report/application/cell-results.ts'
+import { boundsOf, failsForGaps, tableOf } from '../../campaign/report/application/cell-results.ts'
 import { closingLines, coverageLines, explanationLines } from '../../campaign/report/application/result-lines.ts'
 import { campaignFiles, FAILURE_PAGE } from '../../campaign/report/campaign-files.ts'
 import { givenLines } from '../../campaign/report/given-choices.ts'
@@ -18,7 +18,7 @@ import { type ChaosReport, shrunkFailuresOf } from '../../sim/report/chaos-repor
 import { storyLines } from '../../sim/report/story.ts'
 import { boundsLine } from '../../verdicts/report/bounds.ts'
 import { inCompare, unjudgedLines } from '../../verdicts/report/completeness.ts'
-import { inState, tableLines } from '../../verdicts/report/table-report.ts'
+import { tableLines } from '../../verdicts/report/table-report.ts'
 import { ExitCode, exitCodeFor } from '../exit-codes.ts'
 import type { Outputs } from '../outputs/outputs.ts'
 import { isFolder } from '../text-file.ts'
@@ -27,6 +27,8 @@ import { isFolder } from '../text-file.ts'
 export interface OutputOptions {
   /** Prints all details of an application's campaign. */
   readonly verbose?: boolean
+  /** An incomplete test of a service exits with 0. */
+  readonly allowIncomplete?: boolean | undefined
   readonly json?: string
   readonly junit?: string
   /** The folder of the report. Default: a folder in `reports/chaos` that is named after the campaign. */
@@ -99,14 +101,10 @@ export function printReport(report: ChaosReport): void {
 }
 
 /** Returns the exit code of a campaign. An interruption takes precedence over failures. */
-export function exitCodeOf(report: ChaosReport, mustBeComplete = false): ExitCode {
+export function exitCodeOf(report: ChaosReport): ExitCode {
   if (report.wasInterrupted) return ExitCode.interrupted
   const kinds = report.broken.map(({ violation }) => violation.kind)
-  const isIncomplete =
-    report.strictFor === undefined
-      ? missedClause(report) !== undefined || (mustBeComplete && inState(tableOf(report) ?? [], 'untried').length > 0)
-      : campaignShortfall(report) !== undefined
-  return exitCodeFor(kinds, report.differences.length) || (isIncomplete ? ExitCode.failed : ExitCode.ok)
+  return exitCodeFor(kinds, report.differences.length) || (failsForGaps(report) ? ExitCode.failed : ExitCode.ok)
 }
 
 /** The title of a report. */

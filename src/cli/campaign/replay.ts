@@ -4,7 +4,7 @@
  */
 
 import { failurePage } from '../../campaign/report/campaign-files.ts'
-import { isSavedViolation, replayLines, unfiredFaults } from '../../campaign/report/replayed.ts'
+import { isSavedViolation, replayLines, replayShortfall, unfiredFaults } from '../../campaign/report/replayed.ts'
 import type { PlanChoice, Simulator } from '../../campaign/simulator.ts'
 import { withWatchedSimulator } from '../../campaign/workers/open-work-pool.ts'
 import { samsaCommand } from '../../real/samsa-command.ts'
@@ -37,6 +37,7 @@ export interface ReplayOptions extends PlanOptions {
   /** JSON replaces the plan's faults. Names choose among the faults of a seed. */
   readonly faults?: string | undefined
   readonly json?: boolean
+  readonly allowIncomplete?: boolean
   /** The file for a page that shows the run in a browser. With it, the timeline is not printed. */
   readonly html?: string
   /** Try nearby timings if the plan does not fail; a number limits the runs. */
@@ -86,7 +87,9 @@ async function replayWith(simulator: Simulator, what: string, typed: ReplayOptio
   if (page !== undefined && !json) print(`Watch it in a browser: ${page}`)
   if (searched?.wasInterrupted) return ExitCode.interrupted
   const violation = result.violations[0] ?? found?.violation
-  return outputs.exitCode(exitCodeFor(violation === undefined ? [] : [violation.kind]))
+  if (violation !== undefined) return outputs.exitCode(exitCodeFor([violation.kind]))
+  const failsForGaps = !options.allowIncomplete && replayShortfall(plan, result) !== undefined
+  return outputs.exitCode(failsForGaps ? ExitCode.failed : ExitCode.ok)
 }
 
 function planOfSeed(digits: string, options: ReplayOptions, simulator: Simulator, choice?: PlanChoice): Plan {

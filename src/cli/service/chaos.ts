@@ -53,7 +53,7 @@ export async function chaos(command: Command, argv: readonly string[]): Promise<
   const result = { ...secrets.hideInData(judged), verdict: judged.verdict }
   const shard = test.shard && shardOf(test, test.shard, result)
   return publish(result, {
-    options: { ...options, report },
+    options: { ...options, report, allowIncomplete: test.allowsIncomplete },
     outputs,
     provenance: provenanceOf(argv),
     terminal,

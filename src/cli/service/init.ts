@@ -51,7 +51,7 @@ export async function initServices(request: InitRequest, chaos: Command): Promis
   if (failure !== undefined) return failure
   if (!isTrying) say('To start the service once without faults, and to learn what it still lacks, run:', [again])
   say('To test it, run:', [command])
-  say('In CI, where an incomplete result should fail too, run:', [`${command} --strict`])
+  say('In CI, run:', [`${command} --strict`])
   return ExitCode.ok
 }
 

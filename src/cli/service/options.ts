@@ -34,6 +34,7 @@ export interface ServiceOptions extends FindingOptions {
   readonly ignore?: readonly string[]
   readonly checked?: readonly string[]
   readonly strict?: boolean
+  readonly allowIncomplete?: boolean
   readonly services?: string
   readonly complete?: boolean
   readonly sample?: readonly string[]
@@ -59,7 +60,7 @@ const HEADING = 'Options for a service in any language (-- COMMAND):'
 /** These need a command or `--app`. */
 const NEED_SERVICE = ['only', 'accepted', 'time']
 /** The options of the simulator that also describe the test of a service. */
-const OF_BOTH_TESTS = ['complete', 'strict', ...NEED_SERVICE]
+const OF_BOTH_TESTS = ['complete', 'strict', 'allow-incomplete', ...NEED_SERVICE]
 const SHARED = ['json', 'junit', 'report', 'shard', 'verbose', ...OF_BOTH_TESTS]
 const BACKLOG_MAX = 10_000
 export const TIME_DEFAULT_MS = 120_000
@@ -141,7 +142,7 @@ function addFindingOptions(chaos: Command): Command {
     .addOption(
       timed(
         '--time <seconds>',
-        'start no further fault after this time; --app has no default',
+        'start no further fault after this time; the default holds only for a command with --allow-incomplete',
         `${TIME_DEFAULT_MS / 60_000}m`,
       ),
     )

@@ -17,6 +17,7 @@ import { LOG_FILE, type ServiceLog } from './service-log.ts'
 
 export const exitCodes: Readonly<Record<Verdict, ExitCode>> = {
   passed: ExitCode.ok,
+  incomplete: ExitCode.failed,
   lost: ExitCode.promiseBroken,
   duplicated: ExitCode.promiseBroken,
   'wrong-value': ExitCode.promiseBroken,
@@ -41,17 +42,19 @@ interface Publication {
 /** A shard writes no annotations, because `samsa merge` writes one for each cause. */
 export function publish(result: ServiceResult, publication: Publication): ExitCode {
   const { options, outputs, provenance, terminal, log, shard } = publication
+  const isAllowed = result.verdict === 'incomplete' && options.allowIncomplete === true
   const plain = { ...resultJson(result), provenance }
   const json = shard === undefined ? plain : withShardField(plain, shard)
   const jsonPlace = outputs.writeJson(options.json, json)
-  outputs.write(options.junit, () => resultJunit(result, provenance.command))
+  outputs.write(options.junit, () => resultJunit(result, provenance.command, isAllowed))
   const places = outputs.writeReport(options.report, {
     ...reportFiles(() => resultPage(result, provenance.command), json),
     ...(log && { [LOG_FILE]: () => log.text() }),
   })
   const file = options.json === undefined ? places[RESULT_FILE]! : jsonPlace
   const paths = `Report: ${places[PAGE_FILE]}${shard === undefined ? '' : `  For "samsa merge": ${asTyped(file)}`}`
-  const annotations = process.env['GITHUB_ACTIONS'] === 'true' && shard === undefined ? annotationLines(result) : []
+  const annotations =
+    process.env['GITHUB_ACTIONS'] === 'true' && shard === undefined ? annotationLines(result, isAllowed) : []
   for (const line of [...summaryLines(result, paths, terminal), ...annotations]) print(printable(line))
-  return outputs.exitCode(exitCodes[result.verdict])
+  return outputs.exitCode(isAllowed ? ExitCode.ok : exitCodes[result.verdict])
 }

@@ -39,6 +39,8 @@ export async function serviceTestOf(given: GivenTest): Promise<ServiceTest> {
   const { options, programs, cwd, placeOf } = given
   const { expect, check, only, shard, ignore = [], checked = [], strict: isStrict = false } = options
   const isComplete = isStrict || options.complete === true
+  const allowsIncomplete = options.allowIncomplete === true
+  if (isStrict && allowsIncomplete) throw wrongUsage('--strict and --allow-incomplete contradict each other; give one')
   const inputs = Object.keys(options.input ?? {})
   const outputs = Object.keys(options.output ?? {})
   const deadLetters = Object.keys(options.deadLetters ?? {})
@@ -92,7 +94,8 @@ export async function serviceTestOf(given: GivenTest): Promise<ServiceTest> {
     cwd,
     isComplete,
     isStrict,
-    timeMs: options.time ?? (isComplete || shard !== undefined ? Infinity : TIME_DEFAULT_MS),
+    allowsIncomplete,
+    timeMs: options.time ?? (allowsIncomplete && !isComplete && shard === undefined ? TIME_DEFAULT_MS : Infinity),
     settleMs: options.settle,
     patienceMs: options.patience,
     outageMs: options.outage,

@@ -45,8 +45,10 @@ export interface ChaosReport extends RunTallies, FindingSettings {
   readonly given?: GivenChoices | undefined
   /** Set if the application's runs were compared with healthy ones. */
   readonly search?: SiteSearch | undefined
-  /** Set by `--strict`: whether all cells must be tried, or those of one shard. Nothing may then be unjudged. */
-  readonly strictFor?: 'all' | 'shard' | undefined
+  /** Whether the campaign is one shard, which answers only for its own cells. */
+  readonly isShard?: boolean | undefined
+  /** The gaps that `--allow-incomplete` lets pass. With `--complete`, every cell must still be tried. Default: none. */
+  readonly allowedGaps?: 'all' | 'unjudged' | undefined
   /** The first seed. */
   readonly from: number
   /** The number of consecutive seeds that were run. */

@@ -21,7 +21,11 @@ import { Search } from './search/search.ts'
 /** Given steps are not repeated after a failure that took longer than this, in ms, so that the test can report in time. */
 const SLOW_RUN_MS = 5000
 
-/** Resolves if no run fails. @throws {Error} with the fewest steps that fail; its `cause` is what `check` threw */
+/**
+ * Resolves if the search is complete and no run fails.
+ *
+ * @throws {Error} with the fewest steps that fail, and what `check` threw as its `cause`; or with what the search has not tried
+ */
 export function assertUnderFaults<App = Cluster, Act = number>(test: AnyFaultTest<App, Act>): Promise<void> {
   const lacksStart = test?.command !== undefined && test.start === undefined
   return runTest((lacksStart ? { ...test, start: (cluster: Cluster) => cluster } : test) as FaultTest<App, Act>)
@@ -31,7 +35,9 @@ async function runTest<App, Act>(test: FaultTest<App, Act>): Promise<void> {
   checkTest(test)
   const outcome = test.steps === undefined ? await new Search(test).run() : await runGiven(test, test.steps)
   if ('steps' in outcome) throw errorOf(outcome)
-  const { onReport = printReport } = test
+  const { onReport = printReport, allowIncomplete = false } = test
+  if (!outcome.isComplete && !allowIncomplete)
+    throw new ClusterError(`${outcome.text}\nTo accept such a search, set allowIncomplete: true.`)
   onReport(outcome)
 }
 

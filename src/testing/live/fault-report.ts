@@ -1,4 +1,4 @@
-/** What a test that passed has tried, as data and as text. A pass means only as much as this report says. */
+/** What a test without a failure has tried, as data and as text. A pass means only as much as this report says. */
 
 import { kindNamed } from '../../cluster/faults/check-fault.ts'
 import { type RequestCounts, requestCountsText, sumOfCounts } from '../../cluster/requests/client-requests.ts'
@@ -83,7 +83,8 @@ export function faultReport(facts: Omit<FaultReport, 'isComplete' | 'text'>): Fa
     ...(exits.length === 0 ? [] : ['A PROCESS EXITED BY ITSELF']),
     ...(isComplete ? [] : ['THE SEARCH IS INCOMPLETE']),
   ]
-  const verdict = caveats.length === 0 ? 'passed' : `passed, but ${caveats.join(' and ')}`
+  const result = isComplete ? 'passed' : 'found no failure'
+  const verdict = caveats.length === 0 ? result : `${result}, but ${caveats.join(' and ')}`
   const scope = seed === undefined ? 'of the given steps' : `with seed ${seed}`
   const lines = [
     `assertUnderFaults ${verdict}: ${runs} runs ${scope} in ${(tookMs / 1000).toFixed(1)} s`,

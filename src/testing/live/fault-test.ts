@@ -30,14 +30,16 @@ export interface FaultTest<App, Act> extends Application<App, Act> {
   /**
    * How long the search takes, in ms. Each phase makes its minimum of runs even if that takes longer. Default: until every single
    * fault and ten random runs are done, at least 3 s. The default limit is three quarters of the test's timeout in vitest
-   * and jest, and elsewhere 25 s, or 120 s with `command`.
+   * and jest. Elsewhere there is none, unless `allowIncomplete` is set: then it is 25 s, or 120 s with `command`.
    */
   readonly withinMs?: number
+  /** Resolves with a warning although the search has not tried all that it planned. Default false. */
+  readonly allowIncomplete?: boolean
   /** The seed of the random steps. Default: a new one each time. */
   readonly seed?: number
   /** Runs only these steps, three times. A failure prints this line. The test fails if one of the faults never takes effect. */
   readonly steps?: readonly RunStep<Act>[]
-  /** Receives what was tried when the test passes. Default: prints it. */
+  /** Receives what was tried if the test does not fail. Default: prints it. */
   readonly onReport?: (report: FaultReport) => void
 }
 
@@ -66,6 +68,7 @@ const fields: FieldKinds<FaultTest<never, never>> = {
   stepsMax: 'a number',
   numRuns: 'a number',
   withinMs: 'a number',
+  allowIncomplete: 'true or false',
   seed: 'a number',
   steps: 'a list',
   onReport: 'a function',

@@ -29,8 +29,10 @@ export interface SimulationOptions {
   readonly report?: string
   /** Runs each seed twice, and fails if the runs differ. Default: false. */
   readonly twice?: boolean
-  /** Tries every cell of `compare`, and fails if one stays untried or an effect stays unjudged. Default: false. */
+  /** Tries every cell of `compare`, whatever `seeds` says. Default: false. */
   readonly strict?: boolean
+  /** Resolves with a warning although a cell of `compare` stays untried or an effect unjudged. Default: false. */
+  readonly allowIncomplete?: boolean
   /** Tries only the faults of the findings with these ids, and fails if the site of one is gone. */
   readonly only?: readonly string[]
   /** The file of the findings that do not fail the campaign. */
@@ -56,14 +58,14 @@ export interface SimulationResult {
   readonly neverHeld: readonly string[]
   /** What was not tested or not simulated faithfully. Each is also emitted as a `SimulationWarning` of the process. */
   readonly warnings: readonly string[]
-  /** The effects that `compare` has seen, but could not judge. The warnings name them too. */
+  /** The effects that `compare` has seen, but could not judge. It is empty without `allowIncomplete`. */
   readonly unjudged: readonly Unjudged[]
 }
 
-/** A check has failed, or the simulation could not run. The message is the output of `samsa chaos` or `samsa replay`. */
+/** A check has failed, the result is incomplete, or the simulation could not run. The message is the output of `samsa chaos` or `samsa replay`. */
 export class SimulationFailure extends Error {
   override readonly name = 'SimulationFailure'
-  /** The exit code of the command: 1 for `strict`, 10 for `always` or `compare`, 11 for `eventually`, 12 for `twice`, 64 for a mistake in the simulation. */
+  /** The exit code of the command: 1 if the result is incomplete, 10 for `always` or `compare`, 11 for `eventually`, 12 for `twice`, 64 for a mistake in the simulation. */
   readonly exitCode: number
 
   constructor(message: string, exitCode: number) {
@@ -79,6 +81,7 @@ const fields: FieldKinds<SimulationOptions> = {
   report: 'text',
   twice: 'true or false',
   strict: 'true or false',
+  allowIncomplete: 'true or false',
   only: 'a list',
   accepted: 'text or an object',
   seed: 'a number',
@@ -93,18 +96,18 @@ const OUTPUT_BYTES_MAX = 64 * 2 ** 20
 /** `file` has the simulation as its default export. A path is relative to the current directory. @throws {SimulationFailure} */
 export async function assertSimulation(file: string | URL, given: SimulationOptions = {}): Promise<SimulationResult> {
   const options = checkedOptions(given, 'the options object of assertSimulation', fields)
-  const app = `--app=${pathOf(file)}`
-  const { seed, faults, plan, signal, ...ofCampaign } = options
+  const { seed, faults, plan, signal, allowIncomplete, ...ofCampaign } = options
+  const common = [`--app=${pathOf(file)}`, ...(allowIncomplete === true ? ['--allow-incomplete'] : [])]
   if (faults !== undefined && seed === undefined) throw new TypeError('faults needs the seed whose faults it replaces')
-  if (seed === undefined && plan === undefined) return await runCampaign(app, options)
+  if (seed === undefined && plan === undefined) return await runCampaign(common, options)
   const [other] = [...Object.keys(ofCampaign), ...(seed !== undefined && plan !== undefined ? ['plan'] : [])]
   if (other !== undefined)
     throw new TypeError(`${other} cannot be combined with ${seed === undefined ? 'plan' : 'seed'}`)
   const ownFaults = faults === undefined ? [] : [`--faults=${JSON.stringify(faults)}`]
-  return await replay([app, ...ownFaults, plan === undefined ? String(seed) : pathOf(plan)], options)
+  return await replay([...common, ...ownFaults, plan === undefined ? String(seed) : pathOf(plan)], options)
 }
 
-async function runCampaign(app: string, options: SimulationOptions): Promise<SimulationResult> {
+async function runCampaign(common: readonly string[], options: SimulationOptions): Promise<SimulationResult> {
   const { only = [], seeds = only.length === 0 ? SEEDS_DEFAULT : undefined } = options
   const { from, jobs, report = mkdtempSync(join(tmpdir(), 'samsa-')), signal } = options
   const flags = Object.entries({ seeds, from, jobs, report }).filter(([, value]) => value !== undefined)
@@ -116,7 +119,7 @@ async function runCampaign(app: string, options: SimulationOptions): Promise<Sim
     ...((options.seeds ?? from) === undefined ? ['--complete'] : []),
   ]
   const { code, output } = await samsa(
-    ['chaos', app, ...switches, ...flags.map(([name, value]) => `--${name}=${value}`)],
+    ['chaos', ...common, ...switches, ...flags.map(([name, value]) => `--${name}=${value}`)],
     signal,
   )
   if (code !== 0) throw new SimulationFailure(output, code)

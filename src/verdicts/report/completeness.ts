@@ -11,6 +11,8 @@ import { inState } from './table-report.ts'
 export type Spelling = (option: 'checked' | 'ignore' | 'deadLetters', ...names: readonly string[]) => string
 
 export const INCOMPLETE = 'INCOMPLETE'
+/** The name of the test case that an incomplete result does not pass. */
+export const COMPLETENESS = 'every fault is tried, and every effect is judged'
 const UNJUDGED_SHOWN_MAX = 30
 
 /** Returns a clause that says what keeps the test from being complete, or undefined if it is complete. */
@@ -55,6 +57,11 @@ export function remarkLines(
   if (names.length > 0) ofUnjudged.push(`${ofUnjudged.pop()} Also unjudged: ${abridged(names, 5)}; see --verbose.`)
   if (more > 0) ofWarnings.push(`${ofWarnings.pop()} --verbose shows ${counted(more, 'more warning')}.`)
   return [...ofWarnings, ...ofUnjudged]
+}
+
+/** The test case of an incomplete result that the user allows. */
+export function allowedGapCase(message: string): JunitCase {
+  return { name: COMPLETENESS, outcome: 'skipped', message }
 }
 
 export function unjudgedCases(unjudged: readonly Unjudged[], spell: Spelling): readonly JunitCase[] {

@@ -72,7 +72,11 @@ function searchOf(
   const failed = rounds.find(({ outcome }) => outcome === 'failed')
   const name = failed === undefined ? 'all rounds' : `${failed.site}, ${failed.name}`
   const diagnoses = findings.map(({ diagnosis }) => ({ name, mistake: diagnosis?.mistake }))
-  return { tried, diagnoses, runs: [{ name, finding: verdict === 'passed' ? undefined : headline, unjudged, damage }] }
+  return {
+    tried,
+    diagnoses,
+    runs: [{ name, finding: ['passed', 'incomplete'].includes(verdict) ? undefined : headline, unjudged, damage }],
+  }
 }
 
 async function roundOptions(task: Task): Promise<readonly string[]> {

@@ -44,15 +44,26 @@ export function boundsOf(report: ChaosReport): Bounds | undefined {
   }
 }
 
-/** What keeps a campaign from being complete, or undefined. A strict shard answers only for its own cells. */
+/** What keeps a campaign from being complete, or undefined. */
 export function campaignShortfall(report: ChaosReport): string | undefined {
-  const { strictFor, from, seeds, only } = report
-  const isOwn = (seed: number) => strictFor !== 'shard' || (seed >= from && seed < from + seeds)
-  const cells = resultsBySeed(report).filter((cell, index) => isOwn(index + 1) && isChosen(cell, only))
-  return missedClause(report) ?? shortfallOf(cells, unjudgedOf(report))
+  return missedClause(report) ?? shortfallOf(ownCells(report), unjudgedOf(report))
 }
 
-/** Says which ids of `only` were not tried, or which parts of an extension were not used. Such a campaign fails even without `--strict`. */
+/** Whether the campaign is incomplete in a way that the user has not allowed. */
+export function failsForGaps(report: ChaosReport): boolean {
+  const { allowedGaps } = report
+  if (allowedGaps === undefined) return campaignShortfall(report) !== undefined
+  const lacksCells = allowedGaps === 'unjudged' && inState(ownCells(report), 'untried').length > 0
+  return lacksCells || missedClause(report) !== undefined
+}
+
+function ownCells(report: ChaosReport): readonly CellResult[] {
+  const { isShard, from, seeds, only } = report
+  const isOwn = (seed: number) => !isShard || (seed >= from && seed < from + seeds)
+  return resultsBySeed(report).filter((cell, index) => isOwn(index + 1) && isChosen(cell, only))
+}
+
+/** Says which ids of `only` were not tried, or which parts of an extension were not used. `--allow-incomplete` does not excuse that. */
 export function missedClause(report: ChaosReport): string | undefined {
   if (report.extension !== undefined)
     return report.broken.length > 0 ? undefined : printable(unusedParts(report).join('; ')) || undefined

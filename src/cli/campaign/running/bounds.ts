@@ -21,7 +21,7 @@ export interface ChaosOptions extends PlanOptions, OutputOptions, FindingOptions
   readonly shard?: Shard
   /** Tries every cell of an application, however few seeds or minutes are given. */
   readonly complete?: boolean
-  /** The same, and anything unjudged fails too. Shards split the cells among them. */
+  /** The same, also for shards, which split the cells among them. */
   readonly strict?: boolean
 }
 

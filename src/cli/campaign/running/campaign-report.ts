@@ -96,7 +96,8 @@ export async function campaignIn(
       provenance,
       shrunk,
       ...(choice && { furtherShrunk }),
-      strictFor: options.strict ? (options.shard === undefined ? 'all' : 'shard') : undefined,
+      isShard: options.shard !== undefined,
+      allowedGaps: options.allowIncomplete ? (options.complete ? 'unjudged' : 'all') : undefined,
       simulator: realSimulator(),
     })
     return { report, totals, topology, printedSeeds: explanations?.printedSeeds }

@@ -84,7 +84,7 @@ export function resultOf(
   ]
   const warnings = { ...ofRounds, sentences }
   return {
-    verdict: finding?.verdict ?? (test.isStrict && shortfall !== undefined ? 'not-tested' : 'passed'),
+    verdict: finding?.verdict ?? verdictWithoutFinding(shortfall, test.isStrict),
     headline: finding === undefined ? headlineOf(service, sites, shortfall) : finding.message + soFar(finding, sites),
     details: finding?.details ?? [...timingSentences(rounds), ...scopeSentences([scopeOf(service)])],
     keys: finding?.keys ?? [],
@@ -116,6 +116,11 @@ export function resultOf(
     }),
     tookMs: Math.round(timeline.nowMs),
   }
+}
+
+export function verdictWithoutFinding(shortfall: string | undefined, isStrict = false): Verdict {
+  if (shortfall === undefined) return 'passed'
+  return isStrict ? 'not-tested' : 'incomplete'
 }
 
 function soFar({ verdict }: Finding, sites: readonly CellResult[]): string {

@@ -99,8 +99,10 @@ export interface ServiceTest {
   readonly ignore: readonly string[]
   /** The places that the check covers. */
   readonly checked?: readonly string[]
-  /** Whether anything untried or unjudged fails the test. */
+  /** Whether odd inputs can fail the test, and a test with gaps counts as not tested. */
   readonly isStrict?: boolean
+  /** Whether the verdict `incomplete` has the exit code of a pass. */
+  readonly allowsIncomplete?: boolean
   /** The partitions of each topic to create, including the inputs and the outputs. */
   readonly topics: Readonly<Record<string, { readonly partitions?: number }>>
   readonly expect: 'at-least-once' | 'exactly-once'
@@ -185,6 +187,7 @@ export interface RoundResult {
 
 export type Verdict =
   | 'passed'
+  | 'incomplete'
   | 'lost'
   | 'duplicated'
   | 'wrong-value'
@@ -277,9 +280,9 @@ interface FindingParts {
   readonly explanation?: Partial<Explanation>
 }
 
-/** Ends a test with any verdict but a pass. Its message is the headline. */
+/** Ends a test with a failure, or without a verdict. Its message is the headline. */
 export class Finding extends Error {
-  readonly verdict: Exclude<Verdict, 'passed'>
+  readonly verdict: Exclude<Verdict, 'passed' | 'incomplete'>
   /** The heading with the place: `LOST rows in db.orders`. */
   readonly title: string
   readonly differences: readonly Difference[]

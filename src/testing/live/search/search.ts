@@ -24,7 +24,7 @@ import { RANDOM_RUNS, SearchPlan } from './search-plan.ts'
 const TIMEOUT_SHARE = 0.75
 /** An optional run that is slower than expected is abandoned at this share of the timeout. The rest is for stopping. */
 const ABANDON_SHARE = 0.85
-/** The limit in ms if the timeout is unknown. */
+/** The limit in ms if the timeout is unknown, and the search may be incomplete. */
 const LIMIT_MS = 25_000
 /** Shrinking and repeating get this many ms even if the search has used up its time. */
 const GRACE_MS = 4000
@@ -74,7 +74,8 @@ export class Search<App, Act> {
     this.#test = test
     this.#seed = test.seed ?? Math.floor(Math.random() * 2 ** 30)
     this.#runner = new Runner(test, this.#seed)
-    const defaultMs = test.command === undefined ? LIMIT_MS : PROCESSES_LIMIT_MS
+    const shortMs = test.command === undefined ? LIMIT_MS : PROCESSES_LIMIT_MS
+    const defaultMs = test.allowIncomplete ? shortMs : Infinity
     this.#limitMs = test.withinMs ?? (this.#timeoutMs === undefined ? defaultMs : this.#timeoutMs * TIMEOUT_SHARE)
   }
 

@@ -35,15 +35,28 @@ test.for([
   ['No check failed', tried, 0],
   ['INCOMPLETE: 1 fault of the table was not tried', tried.slice(1), 1],
   ['INCOMPLETE: 1 effect was not judged', withStock, 1],
-] as const)('only --strict fails an incomplete result: %s', ([clause, counters, code]) => {
-  const strict = reportWith(counters, { strictFor: 'all' })
-  expect(passClause(reportWith(counters))).toContain(clause)
-  expect([exitCodeOf(reportWith(counters)), exitCodeOf(strict)]).toEqual([0, code])
-  expect(junitXml(strict)).toContain(`errors="${code}"`)
+] as const)('an incomplete result fails: %s', ([clause, counters, code]) => {
+  const report = reportWith(counters)
+  expect(passClause(report)).toContain(clause)
+  expect(exitCodeOf(report)).toBe(code)
+  expect(junitXml(report)).toContain(`errors="${code}"`)
 })
 
-test('a strict shard answers for its own cells', () => {
-  const shard = (from: number) => reportWith(tried.slice(1), { strictFor: 'shard', from, seeds: 1 })
+test('--allow-incomplete changes the exit code, and every report still says INCOMPLETE', () => {
+  const report = reportWith(tried.slice(1), { allowedGaps: 'all' })
+  expect(exitCodeOf(report)).toBe(0)
+  expect(junitXml(report)).toMatch(/errors="0".*<skipped message="INCOMPLETE: 1 fault/s)
+  expect(annotationLines(report).join()).toMatch(/^::warning title=.*INCOMPLETE/)
+  expect(chaosJson(report)).toMatchObject({ application: { isComplete: false } })
+})
+
+test('with --complete, it allows an unjudged effect but no untried fault', () => {
+  const codeOf = (counters: readonly string[]) => exitCodeOf(reportWith(counters, { allowedGaps: 'unjudged' }))
+  expect([withStock, tried.slice(1)].map(codeOf)).toEqual([0, 1])
+})
+
+test('a shard answers for its own cells', () => {
+  const shard = (from: number) => reportWith(tried.slice(1), { isShard: true, from, seeds: 1 })
   expect([1, 2].map((from) => exitCodeOf(shard(from)))).toEqual([1, 0])
 })
 

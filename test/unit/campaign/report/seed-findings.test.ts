@@ -45,7 +45,7 @@ test.for([
   ['twice', 1, 'is gone'],
 ] as const)('--only passes only if its cell was tried: %s', ([fault, code, words]) => {
   const report = reportWith({ only: [idOf(fault)] })
-  expect([exitCodeOf(report), exitCodeOf({ ...report, strictFor: 'all' })]).toEqual([code, code])
+  expect([exitCodeOf(report), exitCodeOf({ ...report, allowedGaps: 'all' })]).toEqual([code, code])
   expect(closingLines(report).join()).toContain(words)
   expect(junitXml(report)).toContain(`errors="${code}"`)
 })

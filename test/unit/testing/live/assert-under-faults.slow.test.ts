@@ -68,6 +68,7 @@ test('an idempotent producer writes each order once, whatever the faults', async
   await assertUnderFaults({
     ...held,
     withinMs: 1000,
+    allowIncomplete: true,
     check: async (cluster, app, { done, failed }) => {
       seen.runs++
       seen.done += done.length
@@ -101,7 +102,7 @@ test('a failure that only random runs find is shrunk to the steps that it needs'
 
 async function reportOf<Act>(test: FaultTest<Shop, Act>): Promise<FaultReport> {
   const reports: FaultReport[] = []
-  await assertUnderFaults({ ...test, onReport: (report) => reports.push(report) })
+  await assertUnderFaults({ ...test, allowIncomplete: true, onReport: (report) => reports.push(report) })
   return reports[0]!
 }
 
@@ -125,14 +126,13 @@ describe('given steps', () => {
   })
 })
 
-describe('a search that passes', () => {
+describe('a search without a failure', () => {
   const oneBroker = { topics: ['orders'], brokers: 1 }
 
-  test('makes the minimum of each phase without any time, and warns that it is incomplete', async () => {
-    using warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined)
-    const { onReport: _, ...printing } = shop(true)
-    await assertUnderFaults({ ...printing, cluster: oneBroker, faults: { downMsMax: 5 }, withinMs: 0 })
-    const [text] = warn.mock.lastCall!
+  test('makes the minimum of each phase without any time, and fails because it is incomplete', async () => {
+    const hurried = { ...shop(true), cluster: oneBroker, faults: { downMsMax: 5 }, withinMs: 0 }
+    const { message: text } = await failureOf(assertUnderFaults(hurried))
+    expect(text).not.toContain('passed')
     expect(text).toMatch(/THE SEARCH IS INCOMPLETE.*\n {2}WARNING: there was no time for \d+ of the planned runs/)
     expect(text).toMatch(/4 of \d+ with one request fault, 2 with one broker fault, 3 of 10 random/)
     expect(text).toContain('leader changes, which need 3 brokers')

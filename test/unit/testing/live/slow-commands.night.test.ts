@@ -32,9 +32,10 @@ test('the open transaction of a killed process does not hide the output of its s
   })
 })
 
-test('a service that starts and commits slowly gets an incomplete pass within the timeout', async () => {
+test('a service that starts and commits slowly gets an incomplete result within the timeout', async () => {
   await assertUnderFaults({
     ...billing('slow'),
+    allowIncomplete: true,
     onReport: ({ warnings }) => expect(warnings[0]).toContain('Give the test a timeout of'),
   })
 }, 240_000)

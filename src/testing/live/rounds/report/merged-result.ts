@@ -9,7 +9,7 @@ import type { CellResult, SiteTable } from '../../../../verdicts/sites/site-tabl
 import { groupBy } from '../../../../world/maps.ts'
 import { scopeSentences } from '../effects/coverage.ts'
 import { warningSentences } from '../exits.ts'
-import { NO_FAULT, passedRounds, showsAllSites, worstOf } from '../result.ts'
+import { NO_FAULT, passedRounds, showsAllSites, verdictWithoutFinding, worstOf } from '../result.ts'
 import { notTested, type ServiceResult } from '../service-test.ts'
 import { keyOfCell } from '../sites/chosen-cells.ts'
 
@@ -31,7 +31,7 @@ export function mergedResult(shards: readonly ServiceResult[], isStrict: boolean
   const gap = rounds.every(({ faults }) => faults.length === 0) ? notTested(NO_FAULT) : undefined
   const size = `in ${counted(shards.length, 'shard')}, with ${counted(sum('inputs'), 'input')}`
   return {
-    verdict: (worst ?? gap)?.verdict ?? (isStrict && shortfall !== undefined ? 'not-tested' : 'passed'),
+    verdict: (worst ?? gap)?.verdict ?? verdictWithoutFinding(shortfall, isStrict),
     headline: worst?.headline ?? gap?.message ?? `${passedRounds(sites, shortfall)} ${size}.`,
     details: worst?.details ?? scopeSentences(shards.map(({ part }) => part!.scope)),
     keys: worst?.keys ?? [],

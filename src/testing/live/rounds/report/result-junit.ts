@@ -1,17 +1,17 @@
 /** The result of a service's test as JUnit XML. Each round is a test case, and a failed one has the text of its finding. */
 
 import { type JunitCase, junitDocument } from '../../../../render/junit.ts'
-import { unjudgedCases } from '../../../../verdicts/report/completeness.ts'
+import { allowedGapCase, unjudgedCases } from '../../../../verdicts/report/completeness.ts'
 import { findingCase } from '../../../../verdicts/report/finding-report.ts'
 import { findingsOf } from '../failures/round-failure.ts'
 import type { ServiceResult } from '../service-test.ts'
 import { asFlag, failedRound, resultLines } from './result-text.ts'
 
-/** `command` is the command line of samsa. */
-export function resultJunit(result: ServiceResult, command: string): string {
+/** `command` is the command line of samsa. `isAllowed` says that the result is incomplete, and that the user allows it. */
+export function resultJunit(result: ServiceResult, command: string, isAllowed = false): string {
   const { verdict, headline, rounds, unjudged, warnings, tookMs } = result
   const failure = {
-    outcome: verdict === 'not-tested' || verdict === 'interrupted' ? 'error' : 'failure',
+    outcome: ['incomplete', 'not-tested', 'interrupted'].includes(verdict) ? 'error' : 'failure',
     type: verdict,
     message: headline,
     lines: resultLines(result),
@@ -40,7 +40,7 @@ export function resultJunit(result: ServiceResult, command: string): string {
   )
   // If every round was skipped, the file must not look like a pass.
   if (verdict !== 'passed' && !rounds.some(({ outcome }) => outcome === 'failed'))
-    cases.push({ name: 'verdict', ...failure })
+    cases.push(isAllowed ? allowedGapCase(headline) : { name: 'verdict', ...failure })
   return junitDocument({
     name: 'samsa chaos',
     className: 'samsa.chaos',

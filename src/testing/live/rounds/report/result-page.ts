@@ -24,7 +24,7 @@ export function resultPage(result: ServiceResult, command: string): string {
   const headline = verdictLine(result)
   const played = rounds.filter(({ timeline }) => timeline.length > 0)
   const parts = [
-    `<h1 class="${verdict !== 'passed' ? 'broken' : isComplete ? 'fine' : ''}">${escapeHtml(headline)}</h1>`,
+    `<h1 class="${isComplete ? 'fine' : verdict === 'incomplete' ? '' : 'broken'}">${escapeHtml(headline)}</h1>`,
     ...findingsOf(failures).map(findingHtml),
     sites.length === 0 ? '' : `<h2>Faults at each site</h2>${tableHtml(sites)}`,
     `<p class="remarks">${escapeHtml(remarksOf(result).join('\n'))}</p>`,

@@ -51,12 +51,12 @@ export function verdictLine({ failures, headline, sites, rounds }: ServiceResult
   return `FAILED with ${counted(findingsOf(failures).length, 'finding')}.${tried} ${ending?.headline ?? ''}`.trimEnd()
 }
 
-/** The workflow commands for GitHub Actions. */
-export function annotationLines(result: ServiceResult): readonly string[] {
+/** The workflow commands for GitHub Actions. `isAllowed` says that the result is incomplete, and that the user allows it. */
+export function annotationLines(result: ServiceResult, isAllowed = false): readonly string[] {
   const { verdict, headline, details, failures, isComplete, unjudged, accepted } = result
   const gap: Annotation = {
-    level: verdict === 'passed' ? 'warning' : 'error',
-    title: verdict === 'passed' ? INCOMPLETE : 'the test did not pass',
+    level: isAllowed ? 'warning' : 'error',
+    title: verdict === 'incomplete' ? INCOMPLETE : 'the test did not pass',
     lines: [headline, ...details, ...untriedLines(result), ...unjudgedLines(unjudged, asFlag)],
   }
   const stale = acceptedLines(accepted.filter(({ isStale }) => isStale))

@@ -43,12 +43,12 @@ export function remarksOf(result: ServiceResult): readonly string[] {
 /** What a test without a failed round has covered, besides its details. */
 export function scopeLines({ verdict, bounds, rounds, outputsPerLine }: ServiceResult): readonly string[] {
   const late = new Set(rounds.filter(({ cutOffBy }) => cutOffBy === 'time').map(({ name }) => name))
-  const ofTime = `The time did not suffice for ${abridged([...late], 10)}. To try everything, use --strict without --time.`
+  const ofTime = `The time did not suffice for ${abridged([...late], 10)}. To try everything, use --complete without --time.`
   return [
     ...(outputsPerLine.every((count) => count === 0)
       ? []
       : [`Outputs for each record of the sample: ${abridged(outputsPerLine, 20)}.`]),
-    ...(verdict === 'passed' ? [boundsLine(bounds)] : []),
+    ...(verdict === 'passed' || verdict === 'incomplete' ? [boundsLine(bounds)] : []),
     ...(late.size === 0 ? [] : [ofTime]),
   ]
 }

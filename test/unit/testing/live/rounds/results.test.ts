@@ -5,6 +5,7 @@ import { Ledger } from '../../../../../src/testing/live/rounds/ledger.ts'
 import { Forecast } from '../../../../../src/testing/live/rounds/playing/forecast.ts'
 import { mergedResult } from '../../../../../src/testing/live/rounds/report/merged-result.ts'
 import { PrintedFindings } from '../../../../../src/testing/live/rounds/report/printed-findings.ts'
+import { resultJunit } from '../../../../../src/testing/live/rounds/report/result-junit.ts'
 import { summaryLines } from '../../../../../src/testing/live/rounds/report/result-summary.ts'
 import type { PlayedRound } from '../../../../../src/testing/live/rounds/result.ts'
 import { Finding, type ServiceResult, type ShardPart } from '../../../../../src/testing/live/rounds/service-test.ts'
@@ -72,11 +73,17 @@ function shard(sites: readonly CellResult[], part: Partial<ShardPart> = {}): Ser
 test('a cell that one shard has seen and none has tried is untried', () => {
   const first = shard([cell('a', 'passed')], { seen: [cell('a', 'untried'), cell('b', 'untried')] })
   expect(mergedResult([first, shard([])], true)).toMatchObject({ verdict: 'not-tested', isComplete: false })
-  expect(mergedResult([first, shard([])], false)).toMatchObject({ verdict: 'passed', isComplete: false })
+  expect(mergedResult([first, shard([])], false)).toMatchObject({ verdict: 'incomplete', isComplete: false })
   expect(mergedResult([shard([cell('b', 'passed')]), first], true)).toMatchObject({
     verdict: 'passed',
     isComplete: true,
   })
+})
+
+test('the JUnit file of an incomplete result has an error, or a skipped case if that is allowed', () => {
+  const result = mergedResult([shard([cell('a', 'passed'), cell('b', 'untried')])], false)
+  expect(resultJunit(result, 'samsa')).toMatch(/errors="1".*<error type="incomplete"/s)
+  expect(resultJunit(result, 'samsa', true)).toMatch(/errors="0".*<skipped message="INCOMPLETE/s)
 })
 
 test('a merge has the widest faults of its shards, even if an older one names no bounds', () => {
