@@ -2,7 +2,7 @@
 
 import { isStop, type Question, questions } from '../sim/plan/what-if.ts'
 import { isWithin } from './levels.ts'
-import { limitsOf, notesOf } from './notes.ts'
+import { gapsOf, limitsOf, notesOf } from './notes.ts'
 import type { WhatIfAnswer, WhatIfResult } from './result.ts'
 import { findingOf } from './search/finding.ts'
 import { remedyOf } from './search/remedy.ts'
@@ -35,6 +35,7 @@ export async function resultOf(
     notes: notesOf(setup),
     limits: limitsOf(setup),
     caveats: setup.caveats,
+    gaps: gapsOf(setup),
     tried: trials.map(({ incident: { level: at, words }, harms, effects, undecided }) => ({
       level: at,
       incident: words,

@@ -1,7 +1,9 @@
 /** The sentences beside the answers: dangers that need no search, and the limits of the search. */
 
 import { counted, duration } from '../render/figures.ts'
-import { BACKLOG_MS_MAX } from './search/incidents.ts'
+import { stops } from '../sim/plan/what-if.ts'
+import { type Gap, gap, OF_GROUP } from './gap.ts'
+import { BACKLOG_MS_MAX, WAIT_MS_MAX } from './search/incidents.ts'
 import { clientModels } from './settings/client-settings.ts'
 import type { Setup } from './setup.ts'
 
@@ -52,13 +54,35 @@ function long(ms: number): string {
   return ms >= 2 * DAY_MS ? counted(Math.floor(ms / DAY_MS), 'day') : duration(ms)
 }
 
-/** How the simulation differs from the setup, and what it leaves out. */
-export function limitsOf({ shape, simulated, cluster, producer, consumer }: Setup): readonly string[] {
+/** All that may change an answer and is not modelled: the setup's own gaps, and what its incidents cannot reach. */
+export function gapsOf({ gaps, shape, cluster, producer, consumer, sessionMs }: Setup): readonly Gap[] {
   const { maxPollIntervalMs, maxPollRecords } = consumer.planned
+  const isTooSlow = maxPollIntervalMs > BACKLOG_MS_MAX && maxPollRecords * shape.workMs > maxPollIntervalMs
+  const waits = [
+    // A leader looks for lagging followers twice in this time.
+    ['replica.lag.time.max.ms', 1.5 * cluster.broker.value('replica.lag.time.max.ms'), {}],
+    ['broker.session.timeout.ms', cluster.broker.value('broker.session.timeout.ms'), {}],
+    ["the producer's request timeout", producer.connection.timeouts.requestTimeoutMs, {}],
+    ["the consumer's session timeout", sessionMs, OF_GROUP],
+  ] as const
+  const zooKeeper = 'Not modelled: failures of ZooKeeper and of its controller. The search runs with KRaft.'
+  return [
+    ...gaps,
+    ...(cluster.hasZooKeeper ? [gap(zooKeeper, { questions: stops, level: 'one' })] : []),
+    ...(isTooSlow
+      ? [gap('Not modelled: a poll that takes longer than so high a max.poll.interval.ms.', OF_GROUP)]
+      : []),
+    ...waits
+      .filter(([, ms]) => ms > WAIT_MS_MAX)
+      .map(([what, , reach]) => gap(`Not modelled: an incident that outlasts ${what}.`, { level: 'one', ...reach })),
+  ]
+}
+
+/** How the simulation differs from the setup, and what it leaves out. */
+export function limitsOf({ shape, simulated, cluster, producer }: Setup): readonly string[] {
   const reduced = (['brokers', 'controllers', 'partitions'] as const)
     .filter((name) => simulated[name] < shape[name])
     .map((name) => `${simulated[name]} of the ${shape[name]} ${name}`)
-  const isTooSlow = maxPollIntervalMs > BACKLOG_MS_MAX && maxPollRecords * shape.workMs > maxPollIntervalMs
   const untried = [
     'three failures',
     'all pairs of failures',
@@ -67,7 +91,6 @@ export function limitsOf({ shape, simulated, cluster, producer, consumer }: Setu
     'full, slow or corrupt disks',
     "the loss of the controllers' disks",
     'overload',
-    ...(isTooSlow ? ['a poll that takes longer than max.poll.interval.ms'] : []),
     ...(producer.planned.transactionTimeoutMs === undefined ? [] : ['offsets that are committed in a transaction']),
     'an application that sends a record again, or handles records in other threads',
   ]

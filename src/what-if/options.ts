@@ -1,6 +1,6 @@
 /** The options of `whatIf`, and the error for those that cannot be used. */
 
-import { anyText, integer, mapOf, must, object, oneOf, problemOf, trueOrFalse } from '../world/checks.ts'
+import { anyText, integer, listOf, mapOf, must, object, oneOf, problemOf, trueOrFalse } from '../world/checks.ts'
 
 export const clientNames = ['java', 'librdkafka', 'kafkajs'] as const
 export type ClientName = (typeof clientNames)[number]
@@ -24,8 +24,10 @@ export interface WhatIfSetup {
   readonly partitions?: number
   /** Default: `default.replication.factor`. */
   readonly replicas?: number
-  /** Of all brokers and controllers. */
+  /** Of all brokers and controllers. If `process.roles` has one role, only those count that Kafka reads on such a node. */
   readonly settings?: WhatIfSettings
+  /** The names among `settings` that count whatever `process.roles` is. */
+  readonly onAllNodes?: readonly string[]
   readonly topicSettings?: WhatIfSettings
   /** Whose defaults, names of settings and commits apply. Default `java`. */
   readonly client?: ClientName
@@ -47,6 +49,14 @@ export interface WhatIfOptions extends WhatIfSetup {
 
 /** The four sets of settings. */
 export type Part = 'settings' | 'topicSettings' | 'producer' | 'consumer'
+
+export const partWords = {
+  settings: 'brokers',
+  topicSettings: 'topic',
+  topic: 'topic',
+  producer: 'producer',
+  consumer: 'consumer',
+} as const
 
 /** A setup that is invalid, or that Kafka or the client would refuse. */
 export class WhatIfError extends Error {
@@ -85,6 +95,7 @@ const shape = object(
     remedy: trueOrFalse,
     client: oneOf(...clientNames),
     settings,
+    onAllNodes: listOf(anyText, SETTINGS_MAX),
     topicSettings: settings,
     producer: settings,
     consumer: settings,

@@ -2,6 +2,7 @@
 
 import type { Plan } from '../sim/plan/plan.ts'
 import type { Question } from '../sim/plan/what-if.ts'
+import type { Gap } from './gap.ts'
 import type { Level } from './levels.ts'
 import type { Part } from './options.ts'
 import type { SettingUse } from './settings/given.ts'
@@ -24,6 +25,8 @@ export interface WhatIfResult {
   readonly limits: readonly string[]
   /** Sentences about what the client changes silently, what was assumed, and what could not be read from a cluster. */
   readonly caveats: readonly string[]
+  /** What could not be read or modelled. An answer that one of these may change is not decided by "not found". */
+  readonly gaps: readonly Gap[]
   readonly tried: readonly Tried[]
 }
 
@@ -72,4 +75,6 @@ export interface Change {
   readonly part: Part | 'topic'
   readonly name: string
   readonly value: string
+  /** What else it takes, as a sentence: a change of the code, or a step on the cluster. */
+  readonly needs?: string
 }

@@ -6,11 +6,13 @@
 import { counted } from '../render/figures.ts'
 import { NODE_ID_MAX } from '../sim/plan/topology.ts'
 import { CONSUMERS } from '../sim/plan/what-if.ts'
+import { type Gap, gap, OF_GROUP } from './gap.ts'
 import { type ClientName, optionsMax, WhatIfError, type WhatIfSetup } from './options.ts'
 import type { ModelledConsumer, ModelledProducer } from './settings/client-model.ts'
 import { clientSettingsOf } from './settings/client-settings.ts'
 import { type ClusterSettings, clusterSettingsOf } from './settings/cluster-settings.ts'
 import { Given, type SettingUse } from './settings/given.ts'
+import { settleUses } from './settings/settle-uses.ts'
 
 /** The user's cluster and topic, with the defaults filled in. */
 export interface Shape {
@@ -26,7 +28,7 @@ export interface Shape {
 }
 
 export interface Setup {
-  /** The user's options, with only the settings that are applied. So it has no password. */
+  /** The user's options, with only the settings that were read. So it has no password. */
   readonly given: WhatIfSetup
   readonly shape: Shape
   readonly cluster: ClusterSettings
@@ -35,6 +37,8 @@ export interface Setup {
   readonly uses: readonly SettingUse[]
   /** Sentences about what the client changes silently, what is assumed, and what the answers do not show. */
   readonly caveats: readonly string[]
+  /** What is not known or not modelled of the settings and the clients. */
+  readonly gaps: readonly Gap[]
   /** How many of each are simulated. The brokers have the ids from 1. */
   readonly simulated: Pick<Shape, 'brokers' | 'controllers' | 'partitions'>
   /** The brokers of each log, with the leader first. The coordinators are on the last broker. */
@@ -48,19 +52,24 @@ export function setupOf(options: WhatIfSetup): Setup {
   const settings = new Given('settings', options.settings)
   const topic = new Given('topicSettings', options.topicSettings)
   const given = { producer: new Given('producer', options.producer), consumer: new Given('consumer', options.consumer) }
-  const cluster = clusterSettingsOf(settings, topic)
+  const cluster = clusterSettingsOf(settings, topic, options)
   const shape = shapeOf(options, cluster)
-  if (shape.racks !== null) settings.note('broker.rack', 'applied')
   const { producer, consumer } = clientSettingsOf(shape, given)
-  const caveats: string[] = []
+  settleUses(
+    { settings, topicSettings: topic, ...given },
+    { options, cluster, producer, consumer, workMs: shape.workMs },
+  )
+  const parts = [settings, topic, given.producer, given.consumer]
+  const caveats = [producer.changed, consumer.assumed].filter((sentence) => sentence !== undefined)
+  const gaps = [...parts, producer, consumer].flatMap((each) => each.gaps ?? [])
   const factorOf = (name: 'offsets.topic.replication.factor' | 'transaction.state.log.replication.factor'): number => {
     const factor = cluster.broker.value(name)
     const most = Math.min(shape.brokers, optionsMax.replicas)
     if (factor <= most) return factor
-    if (settings.peek(name) === undefined) {
-      caveats.push(
-        `${name} is taken to be ${most}. With Kafka's default of ${factor}, the clients could not work at all.`,
-      )
+    if (!cluster.broker.isSet(name)) {
+      const assumed = `${name} is taken to be ${most}. With Kafka's default of ${factor}, the clients could not work at all.`
+      caveats.push(assumed)
+      if (most > 1) gaps.push(gap(assumed, { level: 'routine', ...(name.startsWith('offsets') && OF_GROUP) }))
       return most
     }
     const why =
@@ -80,20 +89,24 @@ export function setupOf(options: WhatIfSetup): Setup {
   const brokers = Math.min(shape.brokers, needed)
   const ids = Array.from({ length: brokers }, (_, index) => index + 1)
   const isClassic = consumer.planned.protocol === 'classic'
+  // What was taken counts on all nodes, and so must a change that is added to it.
+  const { onAllNodes: _, ...others } = options
+  const { 'process.roles': __, ...ofAllNodes } = settings.taken
   const setup = {
     given: {
-      ...options,
-      settings: settings.applied,
-      topicSettings: topic.applied,
-      producer: given.producer.applied,
-      consumer: given.consumer.applied,
+      ...others,
+      settings: cluster.isCombined ? settings.taken : ofAllNodes,
+      topicSettings: topic.taken,
+      producer: given.producer.taken,
+      consumer: given.consumer.taken,
     },
     shape,
     cluster,
     producer,
     consumer,
-    caveats: [...(producer.changed === undefined ? [] : [producer.changed]), ...caveats],
-    uses: [settings, topic, given.producer, given.consumer].flatMap(({ uses }) => uses),
+    caveats,
+    gaps,
+    uses: parts.flatMap(({ uses }) => uses),
     simulated: {
       brokers,
       controllers: shape.combined || brokers + shape.controllers <= NODE_ID_MAX ? shape.controllers : 3,

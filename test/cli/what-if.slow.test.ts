@@ -70,12 +70,24 @@ test('a running cluster passes a limit that its settings keep', { timeout: 600_0
   expect(code).toBe(0)
 })
 
+test('a limit is undecided if a setting that is not modelled may hide its harm', { timeout: 600_000 }, async () => {
+  const options = ['--topic-set', 'retention.bytes=1000', '--no-remedy', '--junit', 'undecided.xml']
+  const { code, stdout } = await run('what-if', ...alone, ...options, '--fail-on', 'skipped:routine,reordered:one')
+  expect(stdout.match(/^(PASSED|FAILED|UNDECIDED).*? of the topic/gm)).toEqual([
+    'UNDECIDED: --fail-on skipped:routine: Not modelled: retention.bytes of the topic',
+  ])
+  expect(stdout).not.toContain('PASSED')
+  expect(read('undecided.xml')).toContain('tests="7" failures="0" errors="1"')
+  expect(code).toBe(1)
+})
+
 test.for([
   ['ack=1\n', /producer.properties, line 1: .* did you mean acks\?/],
   ['acks=1 # fast\n', /producer.properties, line 1: acks takes .*comment/],
   ['spring:\n  kafka:\n    acks: 1\n', /line 1: that is not KEY=VALUE/],
   ['sasl.password=Zebra71x\nZebra71xZebra71x\n', /line 2: that is not KEY=VALUE/],
   ['ssl.key.password=\nZebra71x two\n', /line 2: that is not KEY=VALUE/],
+  ['billing-1  | acks = 1\n', /line 1: that is not KEY=VALUE. Remove the container's name/],
   ['', /has no settings/],
 ] as const)('a producer with %j is refused', async ([text, message]) => {
   writeFileSync(path('producer.properties'), text)

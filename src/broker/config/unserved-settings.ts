@@ -53,8 +53,12 @@ export function whyRefused(name: string, text: string): string | undefined {
 
 /** Whether the name is a Kafka setting that is not applied, or a known setting of a plugin or an earlier version. */
 export function isKnownUnserved(name: string): boolean {
-  const known = found([...settingsWithoutEffect, ...refusedSettings], generalName(name))
-  return known !== undefined || whyForeign(name) !== undefined
+  return unservedSetting(name) !== undefined || whyForeign(name) !== undefined
+}
+
+/** Kafka's type and default of a setting that is not applied. */
+export function unservedSetting(name: string): UnservedSetting | undefined {
+  return found([...settingsWithoutEffect, ...refusedSettings], generalName(name))?.setting
 }
 
 /** The log line that lists the settings without effect, grouped by the reason. */

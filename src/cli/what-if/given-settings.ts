@@ -81,6 +81,10 @@ function checked(path: string, settings: GivenSettings): GivenSettings {
   for (const [index, [name, { value, at }]] of entries.entries()) {
     const [earlier = '', before] = entries[index - 1] ?? []
     const isSuspect = !/[^=]/.test(value) || (isSecretName(earlier) && before!.value === '')
+    if (value.startsWith('|'))
+      throw wrongUsage(
+        printable(`${at}: that is not KEY=VALUE. Remove the container's name and the | before each line`),
+      )
     if (NAME.test(name) && (USUAL_NAME.test(name) || !isSuspect) && secrets.hide(name) === name) continue
     const why = 'YAML and JSON are not read, and a value continues only after a backslash'
     throw wrongUsage(printable(`${at}: that is not KEY=VALUE. ${why}`))

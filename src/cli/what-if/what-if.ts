@@ -17,7 +17,7 @@ import { resultPage } from '../../what-if/report/page.ts'
 import { type FindingPlaces, resultText } from '../../what-if/report/text.ts'
 import type { WhatIfResult } from '../../what-if/result.ts'
 import { print } from '../campaign/publish.ts'
-import { operatingFailure, wrongUsage } from '../command-error.ts'
+import { wrongUsage } from '../command-error.ts'
 import { valuesOf } from '../configuration/configured.ts'
 import { literalHint } from '../configuration/value-hints.ts'
 import { ExitCode } from '../exit-codes.ts'
@@ -62,19 +62,20 @@ export async function whatIfCommand(flags: WhatIfFlags): Promise<ExitCode> {
     { json, junit, report },
     { defaultReport: DEFAULT_REPORT, reportParts, inputs: filesIn(flags) },
   )
-  const running = await runningSetupOf(flags)
-  if (flags.failOn !== undefined && running?.hasTopicSettings === false)
-    throw operatingFailure(
-      "--fail-on cannot be judged without the topic's settings; allow this user DescribeConfigs on the topic",
-    )
+  const running = await runningSetupOf(flags, typed)
   const settings = {
     ...typed,
     settings: merged([running?.settings ?? {}, typed.settings]),
     topicSettings: merged([running?.topicSettings ?? {}, typed.topicSettings]),
   }
   const startedMs = performance.now()
-  const found = await search(optionsOf(flags, running?.shape), settings)
-  const result = { ...found, caveats: [...(running?.caveats ?? []), ...found.caveats] }
+  const onAllNodes = onAllNodesOf(flags, typed, running)
+  const found = await search({ onAllNodes, ...optionsOf(flags, running?.shape) }, settings)
+  const result = {
+    ...found,
+    caveats: [...(running?.caveats ?? []), ...found.caveats],
+    gaps: [...(running?.gaps ?? []), ...found.gaps],
+  }
 
   const folder = report ?? DEFAULT_REPORT
   const places: FindingPlaces = {
@@ -88,18 +89,31 @@ export async function whatIfCommand(flags: WhatIfFlags): Promise<ExitCode> {
   process.stdout.write(resultText(result, places))
   print(`\nReport: ${written[PAGE_FILE]}`)
   const refused = cases.filter(({ outcome }) => outcome === 'failure' || outcome === 'error')
-  for (const { name, message } of refused)
-    print(printable(`FAILED: --fail-on ${name}:${failOn[name as Question]}: ${message}`))
-  const unmodelled = result.settings.filter(({ use }) => use === 'notModelled').length
-  const without = unmodelled === 0 ? '' : `; the search does not model ${counted(unmodelled, 'given setting')}`
-  if (flags.failOn !== undefined && refused.length === 0) print(`PASSED: nothing was found within --fail-on${without}`)
+  for (const { name, outcome, message, lines } of refused) {
+    const limit = `--fail-on ${name}:${failOn[name as Question]}`
+    print(printable(outcome === 'failure' ? `FAILED: ${limit}: ${message}` : `UNDECIDED: ${limit}: ${lines![0]}`))
+  }
+  if (refused.some(({ outcome }) => outcome === 'error') && result.settings.some(({ use }) => use === 'notModelled'))
+    print('To decide without a setting that you know to be harmless, override it with its default or an empty value.')
+  if (flags.failOn !== undefined && refused.length === 0) print('PASSED: nothing was found within --fail-on')
   if (refused.some(({ outcome }) => outcome === 'failure')) return ExitCode.promiseBroken
   return outputs.exitCode(refused.length > 0 ? ExitCode.failed : ExitCode.ok)
 }
 
-async function runningSetupOf(flags: WhatIfFlags): Promise<RunningSetup | undefined> {
+/** The names whose values hold for the whole cluster: those of `--set`, unless it describes one role, and the cluster's dynamic ones. */
+function onAllNodesOf({ set = {} }: WhatIfFlags, typed: SettingsByPart, running?: RunningSetup): readonly string[] {
+  const dynamic = (running?.onAllNodes ?? []).filter((name) => !Object.hasOwn(typed.settings, name))
+  return [...dynamic, ...(Object.hasOwn(set, 'process.roles') ? [] : Object.keys(set))]
+}
+
+async function runningSetupOf(flags: WhatIfFlags, { producer }: SettingsByPart): Promise<RunningSetup | undefined> {
   const { bootstrap, topic, commandConfig } = flags
-  if (bootstrap !== undefined && topic !== undefined) return await readRunningSetup({ ...flags, bootstrap }, topic)
+  const needs = {
+    controllers: flags.controllers === undefined,
+    transactions: ['transactional.id', 'transactionalId'].some((name) => Object.hasOwn(producer, name)),
+  }
+  if (bootstrap !== undefined && topic !== undefined)
+    return await readRunningSetup({ ...flags, bootstrap }, topic, needs)
   if (bootstrap !== undefined)
     throw wrongUsage('the answers depend on the topic; name one of the cluster with --topic NAME')
   if ((topic ?? commandConfig) === undefined) return undefined

@@ -10,7 +10,7 @@ import { scopeLines, setupLine, storyLines, verdictOf, warningLines } from './wo
 /** A harm must not be found at its level or below. */
 export type FailOn = { readonly [Each in Question]?: Level }
 
-/** One case for each question. It is an error if the harm was not found, but an incident within the limit is undecided. */
+/** One case for each question. It is an error if the harm was not found, but a gap or an undecided incident may hide it. */
 export function casesOf(result: WhatIfResult, failOn: FailOn, { replayCommand }: FindingPlaces): readonly JunitCase[] {
   return questions.map((name): JunitCase => {
     const { level, finding } = result.answers[name]
@@ -25,14 +25,14 @@ export function casesOf(result: WhatIfResult, failOn: FailOn, { replayCommand }:
         message,
         lines: [...storyLines(finding!), `Replay it: ${replayCommand(name)}`],
       }
-    const open = result.tried.find((each) => isWithin(each.level, limit) && each.undecided?.questions.includes(name))
-    if (open === undefined) return { name, outcome: 'passed' }
-    return {
-      name,
-      outcome: 'error',
-      type: 'undecided',
-      message: `undecided: ${open.incident}: ${open.undecided!.reason}`,
-    }
+    const reasons = [
+      ...result.gaps.flatMap((gap) => (isWithin(gap.level, limit) && gap.questions.includes(name) ? gap.reason : [])),
+      ...result.tried.flatMap(({ level: at, incident, undecided }) =>
+        isWithin(at, limit) && undecided?.questions.includes(name) ? `${incident}: ${undecided.reason}` : [],
+      ),
+    ]
+    if (reasons.length === 0) return { name, outcome: 'passed' }
+    return { name, outcome: 'error', type: 'undecided', message: `undecided: ${reasons[0]}`, lines: reasons }
   })
 }
 

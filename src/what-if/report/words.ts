@@ -3,6 +3,7 @@
 import { counted, duration } from '../../render/figures.ts'
 import { type Question, questions } from '../../sim/plan/what-if.ts'
 import { isBetter, type Level, levels } from '../levels.ts'
+import { partWords } from '../options.ts'
 import type { Change, Finding, Remedy, WhatIfResult } from '../result.ts'
 
 export const subjects: Readonly<Record<Question, string>> = {
@@ -23,14 +24,6 @@ const whens: Readonly<Record<Level, string>> = {
   disaster: 'in a disaster',
 }
 
-export const partWords = {
-  settings: 'brokers',
-  topicSettings: 'topic',
-  topic: 'topic',
-  producer: 'producer',
-  consumer: 'consumer',
-} as const
-
 export function verdictOf(level: Level | null): string {
   return level === null ? 'not found' : `YES ${whens[level]}`
 }
@@ -49,16 +42,18 @@ export function setupLine({ setup }: WhatIfResult): string {
 export function answerRows({
   answers,
   tried,
+  gaps,
   failedSends,
 }: WhatIfResult): readonly (readonly [string, string, string])[] {
   const rows = questions.flatMap((question): (readonly [string, string, string])[] => {
     const { level, finding, pause } = answers[question]
     const decided = tried.filter(({ undecided }) => undecided?.questions.includes(question) !== true).length
     const open = decided === tried.length ? '' : `; ${tried.length - decided} more are undecided`
+    const hidden = gaps.some((gap) => gap.questions.includes(question)) ? '; undecided for the reasons below' : ''
     const row = [
       subjects[question],
       verdictOf(level),
-      finding?.incident ?? `in ${counted(decided, 'incident')}${open}`,
+      finding?.incident ?? `in ${counted(decided, 'incident')}${open}${hidden}`,
     ] as const
     if (pause === null) return [row]
     return [
@@ -92,33 +87,38 @@ export function remedyLines({ answers }: WhatIfResult, remedy: Remedy): readonly
   }
   const differing = questions.filter((question) => remedy.answers[question].level !== answers[question].level)
   const undecided = remedy.undecided === 0 ? '' : `, with ${counted(remedy.undecided, 'incident')} undecided`
-  return [`Set ${changeWords(remedy.changes)}. That was searched again${undecided}:`, ...differing.map(lineOf)]
+  return [
+    `Set ${changeWords(remedy.changes)}. That was searched again${undecided}:`,
+    ...differing.map(lineOf),
+    ...remedy.changes.flatMap(({ name, value, needs }) =>
+      needs === undefined ? [] : `NEEDED for ${name}=${value}: ${needs}`,
+    ),
+  ]
 }
 
 /** What only the application can do. */
-export function adviceLines({ answers }: WhatIfResult): readonly string[] {
-  if (answers.handledTwice.level === null) return []
-  return ['No setting prevents a repeat after a crash between a record and its commit. The handler must be idempotent.']
+export function adviceLines({ answers, setup }: WhatIfResult): readonly string[] {
+  const isRetried = (answers.storedTwice.level ?? answers.reordered.level) !== null
+  return [
+    ...(setup.client === 'kafkajs' && isRetried
+      ? ['No setting of kafkajs makes its retries safe: with idempotent=true it can lose acknowledged records.']
+      : []),
+    ...(answers.handledTwice.level === null
+      ? []
+      : [
+          'No setting prevents a repeat after a crash between a record and its commit. The handler must be idempotent.',
+        ]),
+  ]
 }
 
-/** What must be known to trust the answers: the settings that are not modelled, and the incidents that are undecided. */
+/** What must be known to trust the answers: what is assumed or not modelled, and the incidents that are undecided. */
 export function warningLines({
-  settings,
   tried,
   caveats,
-}: Pick<WhatIfResult, 'settings' | 'tried' | 'caveats'>): readonly string[] {
-  const unmodelled = settings.filter(({ use }) => use === 'notModelled')
-  const groups = [...new Set(unmodelled.map(({ part, reason }) => `of the ${partWords[part]} (${reason})`))]
-  const namesIn = (group: string) =>
-    unmodelled.filter(({ part, reason }) => group === `of the ${partWords[part]} (${reason})`)
+  gaps,
+}: Pick<WhatIfResult, 'tried' | 'caveats' | 'gaps'>): readonly string[] {
   return [
-    ...caveats,
-    ...groups.map(
-      (group) =>
-        `Not modelled: ${namesIn(group)
-          .map(({ name }) => name)
-          .join(', ')} ${group}.`,
-    ),
+    ...new Set([...caveats, ...gaps.map(({ reason }) => reason)]),
     ...tried.flatMap(({ incident, undecided }) =>
       undecided === null ? [] : [`Undecided: ${incident}: ${undecided.reason}.`],
     ),

@@ -5,6 +5,7 @@ import type { Question } from '../../sim/plan/what-if.ts'
 import { GRACE_MS } from '../../sim/programs/running-programs.ts'
 import type { ClientName, WhatIfSetup } from '../options.ts'
 import type { Change } from '../result.ts'
+import { STORING_OFFSETS } from '../settings/librdkafka.ts'
 import type { Setup } from '../setup.ts'
 
 export interface Candidate {
@@ -16,6 +17,9 @@ const OF_RECORDS = ['lost', 'skipped'] as const
 const OF_SENDS = ['storedTwice', 'reordered'] as const
 const OF_PROGRESS = ['writesStop', 'readsStop'] as const
 const OF_GROUP = ['handledTwice', 'readsStop'] as const
+
+const REASSIGNMENT = 'A topic that exists gets more replicas only by a reassignment.'
+const CLUSTER_DEFAULT = "Change the cluster's dynamic default, because that overrides the brokers' files."
 
 /** A new value comes last, because the last of several aliases counts. */
 export function changed(setup: WhatIfSetup, changes: readonly Change[]): WhatIfSetup {
@@ -39,13 +43,14 @@ function ofProducer({ shape: { client }, producer: { planned }, given }: Setup):
   const set = setterOf('producer', client)
   const inFlight = Object.keys(given.producer ?? {}).filter((name) => name.startsWith('max.in.flight'))
   const withIdempotence = [
-    set('enable.idempotence=true', 'idempotent=true'),
+    set('enable.idempotence=true'),
     ...(planned.maxInFlight > REMEMBERED_BATCHES ? inFlight.map((name) => set(`${name}=${REMEMBERED_BATCHES}`)) : []),
-    ...(planned.retries === 0 ? [set('retries=2147483647', 'retry.retries=2147483647')] : []),
+    ...(planned.retries === 0 ? [set('retries=2147483647')] : []),
   ]
   return [
     ...when(planned.acks !== 'all', ['lost', ...OF_SENDS], set('acks=all', 'acks=-1')),
-    ...when(!planned.idempotent, OF_SENDS, ...withIdempotence),
+    // With idempotence, kafkajs can lose acknowledged records.
+    ...when(!planned.idempotent && client !== 'kafkajs', OF_SENDS, ...withIdempotence),
   ]
 }
 
@@ -60,21 +65,25 @@ function ofCluster({ shape, cluster, replicas: { offsets, transactions } }: Setu
   const offsetsMinInSync = cluster.broker.value('min.insync.replicas')
   const needsAll = (least: number, count: number): boolean => count > 2 && least >= count
   return [
-    ...when(replicas < copies, [...OF_RECORDS, ...OF_PROGRESS], setterOf('topic', client)(`replicas=${copies}`)),
+    ...when(replicas < copies, [...OF_RECORDS, ...OF_PROGRESS], {
+      ...setterOf('topic', client)(`replicas=${copies}`),
+      needs: REASSIGNMENT,
+    }),
     ...when(minInSync < 2 && copies > 1, OF_RECORDS, ofTopic('min.insync.replicas=2')),
     ...when(needsAll(minInSync, replicas), OF_PROGRESS, ofTopic(`min.insync.replicas=${replicas - 1}`)),
-    ...when(
-      needsAll(offsetsMinInSync, offsets.length),
-      OF_GROUP,
-      ofBrokers(`min.insync.replicas=${offsets.length - 1}`),
-    ),
+    ...when(needsAll(offsetsMinInSync, offsets.length), OF_GROUP, {
+      ...ofBrokers(`min.insync.replicas=${offsets.length - 1}`),
+      needs: CLUSTER_DEFAULT,
+    }),
     ...when(isUnclean, OF_RECORDS, ofTopic('unclean.leader.election.enable=false')),
-    ...when(offsets.length < copies, ['skipped', ...OF_GROUP], ofBrokers(`offsets.topic.replication.factor=${copies}`)),
-    ...when(
-      transactions.length > 0 && transactions.length < copies,
-      ['lost', ...OF_PROGRESS],
-      ofBrokers(`transaction.state.log.replication.factor=${copies}`),
-    ),
+    ...when(offsets.length < copies, ['skipped', ...OF_GROUP], {
+      ...ofBrokers(`offsets.topic.replication.factor=${copies}`),
+      needs: REASSIGNMENT,
+    }),
+    ...when(transactions.length > 0 && transactions.length < copies, ['lost', ...OF_PROGRESS], {
+      ...ofBrokers(`transaction.state.log.replication.factor=${copies}`),
+      needs: REASSIGNMENT,
+    }),
   ]
 }
 
@@ -87,7 +96,10 @@ function ofConsumer({ shape: { client, workMs }, producer, consumer: { planned }
   const readsAborted =
     producer.planned.transactionTimeoutMs !== undefined && planned.isolationLevel !== 'read_committed'
   return [
-    ...when(planned.storesEarly, ['skipped'], set('enable.auto.offset.store=false')),
+    ...when(planned.storesEarly, ['skipped'], {
+      ...set('enable.auto.offset.store=false'),
+      needs: `Make sure that ${STORING_OFFSETS}.`,
+    }),
     ...when(
       planned.reset !== 'earliest',
       ['skipped', 'readsStop'],

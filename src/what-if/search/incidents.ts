@@ -34,7 +34,7 @@ import { controllersOf, type Incident, type Mishap } from './plan-of.ts'
 /** The time for an election or a rebalance after a timeout. */
 const MARGIN_MS = 8000
 /** No timeout is waited for longer than this, so that two fit into a plan. */
-const WAIT_MS_MAX = 280_000
+export const WAIT_MS_MAX = 280_000
 const EAGER = { refreshes: 5, ageMs: 2000 }
 /** No backlog is made to exceed a longer limit than this. */
 export const BACKLOG_MS_MAX = 1_800_000

@@ -3,6 +3,7 @@
 import type { AssignorName } from '../../client/group/assignors.ts'
 import type { PlannedClient } from '../../sim/plan/plan.ts'
 import type { PlannedConsumer, PlannedProducer } from '../../sim/plan/what-if.ts'
+import { type Gap, OF_GROUP } from '../gap.ts'
 import type { Given } from './given.ts'
 import type { Names } from './names.ts'
 
@@ -18,11 +19,16 @@ export interface ModelledProducer {
   readonly connection: Connection
   /** What the client changes without an error, as a sentence. */
   readonly changed?: string | undefined
+  /** What the real client is known to do with these settings, and the simulated one does not. */
+  readonly gaps?: readonly Gap[]
 }
 
 export interface ModelledConsumer {
   readonly planned: PlannedConsumer
   readonly connection: Connection
+  /** What the application must do with these settings, as a sentence. */
+  readonly assumed?: string | undefined
+  readonly gaps?: readonly Gap[]
 }
 
 /** What a client's behaviour depends on besides its settings. */
@@ -40,6 +46,8 @@ export interface ClientModel {
   readonly irrelevant: Names
   /** The other settings that the client has. */
   readonly notModelled: Names
+  /** The values with which some of those are irrelevant: their default, or a number from that one up. */
+  readonly harmless: Readonly<Record<string, string | { readonly min: number }>>
   /** How the simulated client differs from the real one, as sentences. */
   readonly differences: readonly string[]
 }
@@ -59,11 +67,7 @@ export function membershipIn(given: Given, assignorOf: (name: string) => Assigno
   const names = given.take('partition.assignment.strategy')?.value.split(',') ?? []
   const assignors = names.flatMap((name) => assignorOf(name.trim()) ?? [])
   if (assignors.length < names.length)
-    given.note(
-      'partition.assignment.strategy',
-      'notModelled',
-      'only range, round-robin and cooperative assignors exist',
-    )
+    given.leaveOut('partition.assignment.strategy', 'only range, round-robin and cooperative assignors exist', OF_GROUP)
   return {
     protocol,
     assignors: assignors.length === 0 ? ['range' as const] : [...new Set(assignors)],

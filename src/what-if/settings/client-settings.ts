@@ -1,6 +1,7 @@
 /** Reads the settings of the producer and the consumer with the model of their client, and decides about the rest. */
 
 import { didYouMean, nearestName } from '../../world/nearest-name.ts'
+import { OF_GROUP } from '../gap.ts'
 import { type ClientName, clientNames } from '../options.ts'
 import type { ClientModel, Load, ModelledConsumer, ModelledProducer } from './client-model.ts'
 import { Given } from './given.ts'
@@ -11,8 +12,9 @@ import { anyOf } from './names.ts'
 
 export const clientModels: Readonly<Record<ClientName, ClientModel>> = { java, librdkafka, kafkajs }
 
-const FETCH_WAIT = anyOf('fetch.max.wait.ms|fetch.wait.max.ms|maxWaitTimeInMs')
-const FETCH_WAIT_MS_MAX = 5000
+/** The simulated clients have their own short times for these. */
+const WAITS = anyOf('fetch.max.wait.ms|fetch.wait.max.ms|maxWaitTimeInMs|linger.ms|queue.buffering.max.ms')
+const WAIT_MS_MAX = 5000
 
 type Role = 'producer' | 'consumer'
 
@@ -23,21 +25,31 @@ export function clientSettingsOf(
 ): { readonly producer: ModelledProducer; readonly consumer: ModelledConsumer } {
   const producer = clientModels[client].producer(given.producer)
   const consumer = clientModels[client].consumer(given.consumer, load)
-  for (const role of ['producer', 'consumer'] as const)
-    for (const name of given[role].unread) classify(given[role], name, client, role)
+  for (const role of ['producer', 'consumer'] as const) {
+    const { names, unread } = given[role]
+    for (const name of names.filter((each) => unread.includes(each) || WAITS.has(each)))
+      classify(given, name, client, role)
+  }
   return { producer, consumer }
 }
 
-function classify(given: Given, name: string, client: ClientName, role: Role): void {
-  const { irrelevant, notModelled } = clientModels[client]
-  if (FETCH_WAIT.has(name) && Number(given.peek(name)) > FETCH_WAIT_MS_MAX)
-    return given.note(name, 'notModelled', 'such a long wait delays records, and can exceed a timeout')
-  if (irrelevant.has(name)) return given.note(name, 'irrelevant')
+function classify(both: Readonly<Record<Role, Given>>, name: string, client: ClientName, role: Role): void {
+  const { irrelevant, notModelled, harmless } = clientModels[client]
+  const given = both[role]
+  const value = given.peek(name)!
+  const reach = role === 'consumer' ? OF_GROUP : {}
+  if (WAITS.has(name) && Number(value) > WAIT_MS_MAX)
+    return given.leaveOut(name, 'such a long wait delays records, and can exceed a timeout', reach)
+  const usual = Object.hasOwn(harmless, name) ? harmless[name] : undefined
+  if (irrelevant.has(name) || (typeof usual === 'object' ? Number(value) >= usual.min : value === usual))
+    return given.ignore(name)
   const otherRole = role === 'producer' ? 'consumer' : 'producer'
-  // Both may be configured by one file.
-  if (modelledNames(client, otherRole).has(name))
-    return given.note(name, 'notModelled', `it is a setting of the ${otherRole}`)
-  if (notModelled.has(name)) return given.note(name, 'notModelled', 'the search runs without it')
+  if (modelledNames(client, otherRole).has(name)) {
+    // Both may be configured by one file. Otherwise it may have been meant for the other.
+    if (both[otherRole].peek(name) !== undefined) return given.ignore(name)
+    return given.leaveOut(name, `it is a setting of the ${otherRole}`, otherRole === 'consumer' ? OF_GROUP : {})
+  }
+  if (notModelled.has(name)) return given.leaveOut(name, 'the search runs without it', reach)
   const problem = `the ${role} of ${client} has no setting ${name}`
   const owner = clientNames.find((other) => modelledNames(other, role).has(name))
   if (owner !== undefined)
@@ -48,11 +60,7 @@ function classify(given: Given, name: string, client: ClientName, role: Role): v
   const meant = nearestName(name, known) ?? known.find((each) => `.${folded(name)}`.endsWith(`.${folded(each)}`))
   if (meant !== undefined) throw given.refusal(name, problem + didYouMean([meant]))
   const other = nearestName(name, [...irrelevant.listed, ...notModelled.listed, ...modelledNames(client, otherRole)])
-  given.note(
-    name,
-    'notModelled',
-    `it is not a known setting of ${client}${didYouMean(other === undefined ? [] : [other])}`,
-  )
+  given.leaveOut(name, `it is not a known setting of ${client}${didYouMean(other === undefined ? [] : [other])}`)
 }
 
 function modelledNames(client: ClientName, role: Role): ReadonlySet<string> {

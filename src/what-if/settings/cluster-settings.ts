@@ -1,15 +1,14 @@
-/** Reads the settings of the brokers and of the topic. A setting that no list here has is reported as not modelled. */
+/** Reads the settings of the brokers and of the topic, as far as the search uses them. */
 
-import { BrokerSettings, isUnknownName, meantSetting, settingsRefusal } from '../../broker/config/broker-settings.ts'
-import { withoutAliases } from '../../broker/config/setting-aliases.ts'
-import { topicSetting, topicSettingProblem, topicSettings } from '../../broker/config/topic-settings.ts'
-import { topicSettingsWithoutEffect } from '../../broker/config/topic-settings-without-effect.ts'
+import { BrokerSettings, settingsRefusal } from '../../broker/config/broker-settings.ts'
+import { topicSetting, topicSettingProblem } from '../../broker/config/topic-settings.ts'
 import { printable } from '../../render/printable.ts'
 import { ELR_FEATURE } from '../../sim/model/metadata/cluster-state.ts'
-import { didYouMean, nearestName } from '../../world/nearest-name.ts'
-import { WhatIfError } from '../options.ts'
+import { WhatIfError, type WhatIfSetup } from '../options.ts'
 import type { Given } from './given.ts'
 import { anyOf, type Names } from './names.ts'
+import { leaveOutMisplaced } from './node-roles.ts'
+import { classifyBrokerSetting, classifyTopicSetting } from './other-settings.ts'
 
 type Texts = Readonly<Record<string, string>>
 
@@ -29,27 +28,12 @@ const READ = anyOf(
   'num.partitions|(default|offsets.topic|transaction.state.log).replication.factor',
   'log.retention.(ms|minutes|hours|bytes)|offsets.retention.minutes|log.cleanup.policy',
 )
-const IRRELEVANT = anyOf(
-  '(node|broker).id|(advertised.)?listeners|listener.*|*.listener.(name|names)|controller.quorum.bootstrap.servers|security.*',
-  '(ssl|sasl|delegation|principal|authorizer|metric|metrics|kafka.metrics|telemetry|config.providers)(.*)?|super.users|allow.everyone.*',
-  '(metadata.)?log.(dir|dirs)|num.(io|network|recovery|replica).*|*.threads|socket.(send|receive|request|listen).*|*.buffer.(bytes|size)',
-  'queued.max.*|*.purgatory.*|(auto.create.topics|delete.topic).enable|compression.*|*.compression.codec|*.segment.bytes',
-  'log.(roll|index|segment|cleaner).*|log.preallocate|*.retention.check.interval.ms|log.message.timestamp.type|metadata.(log|max).*',
-  '(offsets.topic|transaction.state.log).num.partitions|share.*|group.(share|streams).*|(advertised.)?(host.name|port)',
-)
-const REASONS: readonly (readonly [RegExp, string])[] = [
-  [/^broker\.rack$/, 'racks fail only if their number is given'],
-  [/^zookeeper\.|^inter\.broker\.protocol/, 'the cluster is that of Kafka 4.4, with KRaft'],
-  [/^replica\.selector\.class$/, 'consumers read from the leader'],
-  [/max\.(message\.)?bytes$/, 'all simulated records are small'],
-]
-/** No simulated incident keeps the consumers away for this long. */
-const SHORT_RETENTION_MS = 3_600_000
-const OTHERWISE = 'the search runs without it'
+/** Only a cluster before Kafka 4.0 has these, and it has no eligible leader replicas. */
+const OF_OLD_CLUSTERS = ['zookeeper.connect', 'inter.broker.protocol.version', 'log.message.format.version']
+const FLUSH_CHECK = 'log.flush.scheduler.interval.ms'
 
 const TOPIC_SIMULATED = anyOf('min.insync.replicas|unclean.leader.election.enable|flush.(messages|ms)')
 const TOPIC_READ = anyOf('retention.(ms|bytes)|cleanup.policy')
-const TOPIC_IRRELEVANT = anyOf('(segment|index|compression|file).*|preallocate|message.timestamp.type')
 
 export interface ClusterSettings {
   /** What the simulated brokers and their topic get. */
@@ -57,6 +41,7 @@ export interface ClusterSettings {
   readonly topicSimulated: Texts
   /** A cluster that was upgraded may still lack eligible leader replicas (KIP-966). */
   readonly eligibleLeaders: boolean
+  readonly hasZooKeeper: boolean
   /** From `process.roles` and `controller.quorum.voters`, if they are set. */
   readonly isCombined: boolean | undefined
   readonly voters: number | undefined
@@ -67,48 +52,58 @@ export interface ClusterSettings {
 }
 
 /** @throws {WhatIfError} for a misspelt name or an invalid value */
-export function clusterSettingsOf(broker: Given, topic: Given): ClusterSettings {
-  const eligibleLeaders = broker.integer(ELR_FEATURE, 0, 1) !== 0
-  const roles = broker.take('process.roles')?.value
+export function clusterSettingsOf(broker: Given, topic: Given, options: WhatIfSetup): ClusterSettings {
+  const eligibleLeaders = hasEligibleLeaders(broker)
+  const roles = broker.take('process.roles')?.value ?? ''
+  const own = (['broker', 'controller'] as const).filter((role) => roles.includes(role))
+  if (own.length === 1) leaveOutMisplaced(broker, options, { role: own[0]!, isRead, eligibleLeaders })
   const voters = broker.take('controller.quorum.voters')?.value.match(/@/g)?.length
   const applied = takeAll(broker, [SIMULATED, READ], (name, value) => settingsRefusal({ [name]: value }))
   const ofTopic = takeAll(topic, [TOPIC_SIMULATED, TOPIC_READ], topicSettingProblem)
-  for (const name of broker.unread) classifyBrokerSetting(broker, name)
+  for (const name of broker.unread) classifyBrokerSetting(broker, name, isRead)
   for (const name of topic.unread) classifyTopicSetting(topic, name)
   const conflict = settingsRefusal(applied)
   if (conflict !== undefined) throw new WhatIfError(printable(conflict))
   const effective = new BrokerSettings(applied)
-  const only = (texts: Texts, names: Names) =>
-    Object.fromEntries(Object.entries(texts).filter(([name]) => names.has(name)))
-  const valueOfTopic = (name: string) => ofTopic[name] ?? String(effective.value(topicSetting(name)!.synonym!))
-  if (valueOfTopic('cleanup.policy').includes('compact')) {
-    const reason = 'compaction removes the older records of a key, which a slow consumer then misses'
-    if (ofTopic['cleanup.policy'] === undefined) broker.note('log.cleanup.policy', 'notModelled', reason)
-    else topic.note('cleanup.policy', 'notModelled', reason)
-  }
-  const retentionMs = Number(valueOfTopic('retention.ms'))
-  if (retentionMs >= 0 && retentionMs < SHORT_RETENTION_MS) {
-    const reason = 'records may expire during a pause of the consumers, and the search deletes none'
-    if (ofTopic['retention.ms'] !== undefined) topic.note('retention.ms', 'notModelled', reason)
-    else for (const unit of ['ms', 'minutes']) broker.note(`log.retention.${unit}`, 'notModelled', reason)
-  }
+  const { [FLUSH_CHECK]: checkMs, ...simulated } = only(applied, SIMULATED)
+  // The brokers' time is that of the check, unless it is set.
+  const flushed = { ...(checkMs !== undefined && { 'log.flush.interval.ms': checkMs }), ...simulated }
   return {
-    simulated: only(
-      withoutAliases(applied, () => undefined),
-      SIMULATED,
-    ),
-    topicSimulated: only(ofTopic, TOPIC_SIMULATED),
+    simulated: withFlushCheck(flushed, 'log.flush.interval.ms', checkMs, broker),
+    topicSimulated: withFlushCheck(only(ofTopic, TOPIC_SIMULATED), 'flush.ms', checkMs, topic),
     eligibleLeaders,
-    isCombined: roles === undefined ? undefined : roles.includes('broker') && roles.includes('controller'),
+    hasZooKeeper: roles === '' && (broker.peek('zookeeper.connect') ?? '') !== '',
+    isCombined: roles === '' ? undefined : own.length === 2,
     voters,
     broker: effective,
-    ofTopic: valueOfTopic,
+    ofTopic: (name) => ofTopic[name] ?? String(effective.value(topicSetting(name)!.synonym!)),
   }
 }
 
-/** Whether a broker's setting is known to affect the answers. */
-export function canMatter(name: string): boolean {
-  return SIMULATED.has(name) || READ.has(name) || name === 'replica.selector.class'
+/** Whether the search reads this setting of the brokers. */
+export function isRead(name: string): boolean {
+  return SIMULATED.has(name) || READ.has(name)
+}
+
+function hasEligibleLeaders(broker: Given): boolean {
+  const version = broker.integer(ELR_FEATURE, 0, 1)
+  const signs = OF_OLD_CLUSTERS.filter((name) => broker.isSet(name))
+  broker.ignore(...OF_OLD_CLUSTERS.filter((name) => version !== undefined || name !== signs[0]))
+  for (const name of signs.filter((each) => each.endsWith('.version') && broker.peek(each)!.startsWith('0.')))
+    broker.leaveOut(name, 'such old formats lack leader epochs and idempotence')
+  return version === undefined ? signs.length === 0 : version === 1
+}
+
+/** Kafka looks for logs that are due for a flush only every `checkMs`, and by default never. samsa's broker needs no such check. */
+function withFlushCheck(texts: Texts, name: string, checkMs: string | undefined, given: Given): Texts {
+  const { [name]: dueMs, ...others } = texts
+  if (dueMs === undefined || Number(dueMs) >= Number(checkMs)) return texts
+  given.ignore(name)
+  return checkMs === undefined ? others : { ...others, [name]: checkMs }
+}
+
+function only(texts: Texts, names: Names): Texts {
+  return Object.fromEntries(Object.entries(texts).filter(([name]) => names.has(name)))
 }
 
 function takeAll(
@@ -125,27 +120,4 @@ function takeAll(
       return [name, value]
     }),
   )
-}
-
-function classifyBrokerSetting(given: Given, name: string): void {
-  if (!isUnknownName(name)) return classify(given, name, IRRELEVANT)
-  const meant = meantSetting(name)
-  if (meant !== undefined && canMatter(meant))
-    throw given.refusal(name, `brokers have no setting ${name}${didYouMean([meant])}`)
-  if (meant === undefined && IRRELEVANT.has(name)) return given.note(name, 'irrelevant')
-  given.note(name, 'notModelled', `Kafka has no such setting${didYouMean(meant === undefined ? [] : [meant])}`)
-}
-
-/** Kafka refuses an unknown setting of a topic. Other vendors have their own. */
-function classifyTopicSetting(given: Given, name: string): void {
-  const known = [...topicSettings(), ...topicSettingsWithoutEffect].map((setting) => setting.name)
-  if (known.includes(name) || name.startsWith('confluent.')) return classify(given, name, TOPIC_IRRELEVANT)
-  const meant = topicSettings().find(({ synonym }) => synonym === name)?.name ?? nearestName(name, known)
-  throw given.refusal(name, `topics have no setting ${name}${didYouMean(meant === undefined ? [] : [meant])}`)
-}
-
-function classify(given: Given, name: string, irrelevant: Names): void {
-  const reason = REASONS.find(([names]) => names.test(name))?.[1]
-  if (reason === undefined && irrelevant.has(name)) given.note(name, 'irrelevant')
-  else given.note(name, 'notModelled', reason ?? OTHERWISE)
 }

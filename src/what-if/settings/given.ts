@@ -4,7 +4,8 @@
  */
 
 import { printable } from '../../render/printable.ts'
-import { type Part, WhatIfError, type WhatIfSettings } from '../options.ts'
+import { type Gap, gap, type Reach } from '../gap.ts'
+import { type Part, partWords, WhatIfError, type WhatIfSettings } from '../options.ts'
 
 /** What became of a setting. `notModelled` means that it could change an answer, and the search does not know how. */
 export interface SettingUse {
@@ -23,6 +24,8 @@ export class Given {
   readonly known = new Set<string>()
   readonly #values: ReadonlyMap<string, string>
   readonly #uses = new Map<string, SettingUse>()
+  readonly #reaches = new Map<string, Reach>()
+  readonly #taken = new Set<string>()
 
   constructor(part: Part, settings: WhatIfSettings = {}) {
     this.part = part
@@ -42,9 +45,26 @@ export class Given {
     return this.names.flatMap((name) => this.#uses.get(name) ?? [])
   }
 
-  /** The values of the settings that are applied. */
-  get applied(): Readonly<Record<string, string>> {
-    return Object.fromEntries([...this.#values].filter(([name]) => this.#uses.get(name)?.use === 'applied'))
+  /** The names of the settings that are applied. */
+  get applied(): readonly string[] {
+    return this.names.filter((name) => this.#uses.get(name)?.use === 'applied')
+  }
+
+  /** The values that were read. They give the same runs as all values do. */
+  get taken(): Readonly<Record<string, string>> {
+    return Object.fromEntries([...this.#values].filter(([name]) => this.#taken.has(name)))
+  }
+
+  /** The settings that are not modelled. Those with the same reason and reach share a gap. */
+  get gaps(): readonly Gap[] {
+    const left = this.uses.filter(({ use }) => use === 'notModelled')
+    const keyOf = ({ name, reason }: SettingUse): string => JSON.stringify([reason, this.#reaches.get(name)])
+    return [...new Set(left.map(keyOf))].map((key) => {
+      const alike = left.filter((use) => keyOf(use) === key)
+      const { name, reason } = alike[0]!
+      const names = alike.map((use) => use.name).join(', ')
+      return gap(`Not modelled: ${names} of the ${partWords[this.part]} (${reason}).`, this.#reaches.get(name))
+    })
   }
 
   /** The value, without counting the setting as applied. */
@@ -56,8 +76,11 @@ export class Given {
   take(...names: readonly string[]): { readonly name: string; readonly value: string } | undefined {
     for (const name of names) this.known.add(name)
     const present = this.names.filter((name) => names.includes(name))
-    for (const name of present) this.note(name, 'applied')
     const name = present.at(-1)
+    for (const each of present) {
+      this.#taken.add(each)
+      this.#note(each, each === name ? 'applied' : 'irrelevant')
+    }
     return name === undefined ? undefined : { name, value: this.#values.get(name)! }
   }
 
@@ -89,7 +112,19 @@ export class Given {
     return (this.take(name)?.value ?? '') !== ''
   }
 
-  note(name: string, use: SettingUse['use'], reason?: string): void {
+  /** Marks these as irrelevant. */
+  ignore(...names: readonly string[]): void {
+    for (const name of names) this.#note(name, 'irrelevant')
+  }
+
+  /** Marks it as not modelled, unless its value is empty, which asks for nothing. */
+  leaveOut(name: string, reason: string, reach: Reach = {}): void {
+    if (this.peek(name) === '') return this.ignore(name)
+    this.#note(name, 'notModelled', reason)
+    this.#reaches.set(name, reach)
+  }
+
+  #note(name: string, use: SettingUse['use'], reason?: string): void {
     if (this.#values.has(name)) this.#uses.set(name, { part: this.part, name, use, ...(reason && { reason }) })
   }
 

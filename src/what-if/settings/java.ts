@@ -5,6 +5,7 @@
 
 import type { AssignorName } from '../../client/group/assignors.ts'
 import { REMEMBERED_BATCHES } from '../../protocol/record-batch.ts'
+import { OF_GROUP } from '../gap.ts'
 import { ACKS, type ClientModel, ISOLATION, type ModelledProducer, membershipIn, UNLIMITED } from './client-model.ts'
 import type { Given } from './given.ts'
 import { anyOf } from './names.ts'
@@ -20,8 +21,8 @@ export const java: ClientModel = {
   producer,
   consumer(given) {
     const membership = membershipIn(given, (name) => ASSIGNORS.get(name))
-    const isByDuration = given.peek('auto.offset.reset')?.startsWith('by_duration:') === true
-    if (isByDuration) given.note('auto.offset.reset', 'notModelled', 'by_duration is simulated as earliest')
+    const isByDuration = given.take('auto.offset.reset')?.value.startsWith('by_duration:') === true
+    if (isByDuration) given.leaveOut('auto.offset.reset', 'by_duration is simulated as earliest', OF_GROUP)
     const resets = { earliest: 'earliest', latest: 'latest', none: 'error' } as const
     return {
       planned: {
@@ -41,11 +42,24 @@ export const java: ClientModel = {
     'bootstrap.servers|client.(id|dns.lookup)|group.id|(key|value).(de)?serializer(.*)?|(ssl|sasl|security|metric|metrics|config.providers)(.*)?',
     'compression.*|batch.size|(send|receive).buffer.bytes|check.crcs|enable.metrics.push|allow.auto.create.topics|exclude.internal.topics',
     'fetch.(min.bytes|max.bytes|max.wait.ms)|connections.max.idle.ms|metadata.max.idle.ms|(schema.registry|basic.auth).*',
+    'linger.ms|max.partition.fetch.bytes|specific.avro.reader|auto.register.schemas|use.latest.version|spring.(json|deserializer).*',
   ),
   notModelled: anyOf(
-    'buffer.memory|max.block.ms|max.request.size|max.partition.fetch.bytes|partitioner.*|interceptor.classes|client.rack',
+    'buffer.memory|max.block.ms|max.request.size|partitioner.*|interceptor.classes|client.rack',
     'group.remote.assignor|metadata.recovery.*|socket.connection.setup.timeout.max.ms|transaction.two.phase.commit.enable',
   ),
+  harmless: {
+    'buffer.memory': { min: 33_554_432 },
+    'max.block.ms': { min: 60_000 },
+    'max.request.size': { min: 1_048_576 },
+    'partitioner.ignore.keys': 'false',
+    'partitioner.adaptive.partitioning.enable': 'true',
+    'partitioner.availability.timeout.ms': '0',
+    'metadata.recovery.strategy': 'rebootstrap',
+    'metadata.recovery.rebootstrap.trigger.ms': '300000',
+    'socket.connection.setup.timeout.max.ms': '30000',
+    'transaction.two.phase.commit.enable': 'false',
+  },
   differences: [],
 }
 

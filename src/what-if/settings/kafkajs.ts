@@ -6,6 +6,7 @@
  */
 
 import { REMEMBERED_BATCHES } from '../../protocol/record-batch.ts'
+import { gap } from '../gap.ts'
 import { ACKS, type ClientModel, UNLIMITED } from './client-model.ts'
 import type { Given } from './given.ts'
 import { anyOf } from './names.ts'
@@ -15,6 +16,14 @@ const like = 'kafka-2.4'
 
 /** The time for a call besides the backoffs of its retries. */
 const CALL_MS = 1000
+
+const REUSED_SEQUENCES = gap(
+  'Not modelled: with idempotent=true or transactions, kafkajs gives the sequence number of a failed request to the next send. That can lose acknowledged records, and repeat or reorder others.',
+)
+const UNSENT_COMMIT = gap(
+  'Not modelled: after disconnect(), commitOffsets() of kafkajs resolves without sending, so a clean restart repeats the record in work.',
+  { questions: ['handledTwice'], level: 'routine' },
+)
 
 export const kafkajs: ClientModel = {
   producer(given) {
@@ -31,6 +40,7 @@ export const kafkajs: ClientModel = {
     return {
       planned: { ...planned, ...(isTransactional && { transactionTimeoutMs }) },
       connection: { like, timeouts: timeoutsIn(given) },
+      gaps: idempotent ? [REUSED_SEQUENCES] : [],
     }
   },
   consumer(given, { brokers, partitions, workMs }) {
@@ -46,9 +56,10 @@ export const kafkajs: ClientModel = {
       UNLIMITED,
       backoffs.reduce((sum, ms) => sum + ms, CALL_MS),
     )
+    const isAutomatic = given.flag('autoCommit') ?? true
     return {
       planned: {
-        commits: given.flag('autoCommit') === false ? 'after-poll' : 'after-batch',
+        commits: isAutomatic ? 'after-batch' : 'after-poll',
         commitIntervalMs: UNLIMITED,
         storesEarly: false,
         restartsOnTimeout: true,
@@ -63,6 +74,7 @@ export const kafkajs: ClientModel = {
         assignors: ['roundrobin'],
       },
       connection: { like, timeouts: { ...timeouts, defaultApiTimeoutMs: retriesMs } },
+      gaps: isAutomatic ? [] : [UNSENT_COMMIT],
     }
   },
   irrelevant: anyOf(
@@ -73,6 +85,15 @@ export const kafkajs: ClientModel = {
     'timeout|enforceRequestTimeout|retry.*|rebalanceTimeout|autoCommit(Interval|Threshold)|partitionsConsumedConcurrently',
     'eachBatchAutoResolve|rackId|createPartitioner|partitionAssigners',
   ),
+  harmless: {
+    timeout: '30000',
+    enforceRequestTimeout: 'true',
+    'retry.factor': '0.2',
+    'retry.multiplier': '2',
+    rebalanceTimeout: '60000',
+    partitionsConsumedConcurrently: '1',
+    eachBatchAutoResolve: 'true',
+  },
   differences: [
     'A slow handler costs a consumer of kafkajs its session only while it has records from every broker. That is assumed to be possible if the topic has a partition for each broker.',
     'kafkajs retries each call of send by itself, so calls that overlap can change their order after any retry, also with maxInFlightRequests=1. The simulated idempotent producer keeps one queue for each partition instead.',

@@ -4,6 +4,8 @@
  */
 
 import { REMEMBERED_BATCHES } from '../../protocol/record-batch.ts'
+import { GRACE_MS } from '../../sim/programs/running-programs.ts'
+import { gap } from '../gap.ts'
 import { ACKS, type ClientModel, ISOLATION, type ModelledProducer, membershipIn, UNLIMITED } from './client-model.ts'
 import type { Given } from './given.ts'
 import { anyOf } from './names.ts'
@@ -20,9 +22,18 @@ const RESETS = {
 } as const
 const ASSIGNORS = ['range', 'roundrobin', 'cooperative-sticky'] as const
 
+/** What `enable.auto.offset.store=false` needs. */
+export const STORING_OFFSETS =
+  'the code stores each offset after it has handled the record (store_offsets, offsetsStore or StoreOffsets). Otherwise nothing is committed, and a restart skips or repeats records'
+
+const KILLED_IN_WORK = gap(
+  `Not modelled: a deployment that kills a consumer after ${GRACE_MS / 1000} s, when librdkafka has committed the record in work.`,
+  { questions: ['skipped'], level: 'routine' },
+)
+
 export const librdkafka: ClientModel = {
   producer,
-  consumer(given) {
+  consumer(given, { workMs }) {
     const membership = membershipIn(given, (name) => ASSIGNORS.find((known) => known === name))
     const { protocol, maxPollIntervalMs, sessionTimeoutMs, commitIntervalMs } = membership
     if (protocol === 'classic' && maxPollIntervalMs < sessionTimeoutMs) {
@@ -43,6 +54,8 @@ export const librdkafka: ClientModel = {
         isolationLevel: given.choice('isolation.level', ISOLATION) ?? 'read_committed',
       },
       connection: { timeouts: { ...timeoutsIn(given), defaultApiTimeoutMs: 60_000 } },
+      assumed: isAutomatic && !storesEarly ? `The answers assume that ${STORING_OFFSETS}.` : undefined,
+      gaps: isAutomatic && storesEarly && workMs > GRACE_MS ? [KILLED_IN_WORK] : [],
     }
   },
   irrelevant: anyOf(
@@ -50,13 +63,21 @@ export const librdkafka: ClientModel = {
     'debug|log_level|compression.*|batch.(size|num.messages)|linger.ms|queue.buffering.max.ms|sticky.partitioning.linger.ms|check.crcs',
     'socket.((send|receive).buffer.bytes|keepalive.enable|nagle.disable)|fetch.(min.bytes|max.bytes|wait.max.ms)|queued.*',
     'api.version.*|broker.(version|address).*|enable.(partition.eof|metrics.push)|allow.auto.create.topics|connections.max.idle.ms',
-    'delivery.report.only.error|(schema.registry|basic.auth).*',
+    'delivery.report.only.error|(schema.registry|basic.auth).*|max.partition.fetch.bytes|fetch.message.max.bytes',
   ),
   notModelled: anyOf(
-    'queue.buffering.*|(receive.)?message.(copy.)?max.bytes|fetch.*|max.partition.fetch.bytes|partitioner|client.rack|topic.*',
+    'queue.buffering.*|(receive.)?message.(copy.)?max.bytes|fetch.*|partitioner|client.rack|topic.*',
     'metadata.*|socket.max.fails|group.remote.assignor|enable.gapless.guarantee|coordinator.query.interval.ms|offset.store.*',
     'auto.commit.enable|queuing.strategy|plugin.library.paths|max.poll.records',
   ),
+  harmless: {
+    'queue.buffering.max.messages': { min: 100_000 },
+    'queue.buffering.max.kbytes': { min: 1_048_576 },
+    'message.max.bytes': { min: 1_000_000 },
+    'receive.message.max.bytes': { min: 100_000_000 },
+    'enable.gapless.guarantee': 'false',
+    partitioner: 'consistent_random',
+  },
   differences: [
     'librdkafka notices a dead broker and looks for a new leader by its own rules, so its pauses may differ.',
   ],

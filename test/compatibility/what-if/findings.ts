@@ -15,8 +15,8 @@ export interface StagedFinding {
   readonly level: Level
   /** The search's answer, if a milder incident does the same harm. */
   readonly mildest?: Level
-  /** Replaces these parts of the setup. */
-  readonly remedy: WhatIfSetup
+  /** Replaces these parts of the setup. Default: no setting prevents the harm. */
+  readonly remedy?: WhatIfSetup
 }
 
 /** The search gets these settings too. They shorten the waits, and keep the leaders where a scene has put them. */
@@ -131,7 +131,6 @@ export const findings: readonly StagedFinding[] = [
     incident: incidents.responseIsLost,
     level: 'one',
     mildest: 'routine',
-    remedy: { producer: { idempotent: true } },
   },
   {
     name: 'acks=1 turns idempotence off, and records change their order when the leadership moves',

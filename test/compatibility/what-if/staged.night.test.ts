@@ -39,9 +39,11 @@ async function expectHarm({ question, incident, setup, remedy }: StagedFinding, 
 
 describe.skipIf(apacheKafka === undefined)('on Apache Kafka (set SAMSA_APACHE_KAFKA)', () => {
   for (const finding of findings) {
-    it(`${finding.setup.client}: ${finding.name}, but not with the remedy`, async ({ skip }) => {
+    it(`${finding.setup.client}: ${finding.name}${finding.remedy ? ', but not with the remedy' : ''}`, async ({
+      skip,
+    }) => {
       skip(finding.setup.client === 'librdkafka' && python === undefined, 'set SAMSA_PYTHON')
-      await expectHarm(finding, true)
+      if (finding.remedy !== undefined) await expectHarm(finding, true)
       await expectHarm(finding, false)
     })
   }

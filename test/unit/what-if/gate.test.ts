@@ -10,6 +10,7 @@ const result = {
     lost: { level: 'one', finding },
   },
   tried: [{ level: 'two', incident: 'two are killed', undecided: { questions: ['skipped'], reason: 'no recovery' } }],
+  gaps: [{ reason: 'Not modelled: racks.', questions: ['lost', 'readsStop'], level: 'one' }],
 } as unknown as WhatIfResult
 
 test.for<[FailOn, string]>([
@@ -18,6 +19,8 @@ test.for<[FailOn, string]>([
   [{ lost: 'disaster' }, 'failure'],
   [{ skipped: 'one' }, 'passed'],
   [{ skipped: 'two' }, 'error'],
+  [{ readsStop: 'routine' }, 'passed'],
+  [{ readsStop: 'one' }, 'error'],
   [{ reordered: 'disaster' }, 'passed'],
 ])('with the limit %j the outcome is %s', ([failOn, outcome]) => {
   const cases = casesOf(result, failOn, { replayCommand: () => 'replay', page: undefined })

@@ -23,7 +23,7 @@ test('each given setting is applied, irrelevant or not modelled', () => {
   expect(uses.at(-1)!.reason).toContain('did you mean bootstrap.servers?')
 })
 
-test('only the values of applied settings are kept', () => {
+test('only the values of settings that are read are kept', () => {
   const secret = { 'ssl.key.password': 'Zebra71xZebra71x', 'vendor.token': 'Zebra71xZebra71x' }
   const setup = setupOf({ settings: secret, producer: { acks: 1, ...secret }, consumer: secret })
   expect(setup.given.producer).toEqual({ acks: '1' })
@@ -79,7 +79,7 @@ test('a long fetch wait and a short retention are not modelled', () => {
     setupOf({ topicSettings: { 'retention.ms': retentionMs }, consumer: { 'fetch.max.wait.ms': waitMs } }).uses.map(
       ({ use }) => use,
     )
-  expect(usesWith(500, 86_400_000)).toEqual(['applied', 'irrelevant'])
+  expect(usesWith(500, 86_400_000)).toEqual(['irrelevant', 'irrelevant'])
   expect(usesWith(600_000, 1000)).toEqual(['notModelled', 'notModelled'])
 })
 

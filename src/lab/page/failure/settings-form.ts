@@ -1,8 +1,9 @@
 /** The settings of a finding of `samsa what-if`, as a form in which they can be changed. */
 
 import type { Question } from '../../../sim/plan/what-if.ts'
-import { type Part, WhatIfError, type WhatIfSetup } from '../../../what-if/options.ts'
-import { changeWords, partWords, warningLines } from '../../../what-if/report/words.ts'
+import { gapsOf } from '../../../what-if/notes.ts'
+import { type Part, partWords, WhatIfError, type WhatIfSetup } from '../../../what-if/options.ts'
+import { changeWords, warningLines } from '../../../what-if/report/words.ts'
 import { candidatesFor, changed } from '../../../what-if/search/changes.ts'
 import { setupOf } from '../../../what-if/setup.ts'
 import { messageOf } from '../../../world/message-of.ts'
@@ -53,7 +54,7 @@ export class SettingsForm {
       .map(({ changes }) => button(`Try ${changeWords(changes)}`, () => void this.#try(() => changed(given, changes))))
     elementOf('suggestions').replaceChildren(...suggestions)
     elementOf('settings-status').textContent = warningLines({
-      settings: setup.uses,
+      gaps: gapsOf(setup),
       tried: [],
       caveats: setup.caveats,
     }).join(' ')

@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest'
+import { valuesOf } from '../../../../src/cli/configuration/configured.ts'
 import { hostAndPort } from '../../../../src/cli/option-values.ts'
 import { readRunningSetup } from '../../../../src/cli/what-if/running-cluster.ts'
 import { startCluster } from '../../../../src/cluster/start-cluster.ts'
+import { gapsOf } from '../../../../src/what-if/notes.ts'
+import { setupOf } from '../../../../src/what-if/setup.ts'
 
 const orders = { partitions: 4, replicationFactor: 2, configs: { 'min.insync.replicas': '2' } }
 
@@ -17,10 +20,29 @@ test('the topology and the settings of a topic are read, and nothing is created'
     settings: { 'replica.lag.time.max.ms': { value: '10000' } },
     topicSettings: { 'min.insync.replicas': { value: '2' } },
     caveats: [],
+    gaps: [],
   })
   await expect(readRunningSetup({ bootstrap }, 'order')).rejects.toThrow('does not show the topic order')
   const topics = await cluster.client().describeTopics()
   expect(topics).toMatchObject({ value: [{ name: 'orders' }] })
+})
+
+test.for([
+  [{}, []],
+  [{ 'producer.id.expiration.ms': '1000' }, [expect.stringContaining('producer.id.expiration.ms of the brokers')]],
+] as const)('a cluster with the settings %j has these gaps: %j', async ([settings, reasons]) => {
+  await using cluster = await startCluster({ topics: { orders: { partitions: 1 } }, settings })
+  const { shape, onAllNodes, ...read } = await readRunningSetup(
+    { bootstrap: cluster.bootstrap.map(hostAndPort) },
+    'orders',
+  )
+  const setup = setupOf({
+    ...shape,
+    onAllNodes,
+    settings: valuesOf(read.settings),
+    topicSettings: valuesOf(read.topicSettings),
+  })
+  expect([...read.gaps, ...gapsOf(setup)].map(({ reason }) => reason)).toEqual(reasons)
 })
 
 test('what a user may not read is named', async () => {
@@ -29,7 +51,7 @@ test('what a user may not read is named', async () => {
   ] as const
   await using cluster = await startCluster({ users: { alice: 'secret' }, acls, topics: { orders: { partitions: 1 } } })
   const { security } = cluster.clientConfig({ user: 'alice' })
-  const { caveats, hasTopicSettings } = await readRunningSetup(
+  const { caveats, gaps } = await readRunningSetup(
     { bootstrap: cluster.bootstrap.map(hostAndPort), security },
     'orders',
   )
@@ -40,5 +62,5 @@ test('what a user may not read is named', async () => {
     'controllers',
   ])
     expect(caveats).toContainEqual(expect.stringContaining(`Not read: the ${unread}`))
-  expect(hasTopicSettings).toBe(false)
+  expect(gaps.map(({ reason }) => reason)).toEqual(caveats)
 })
