@@ -19,6 +19,7 @@ import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { Recent } from '../counters/recent.ts'
 import type { AppendResult } from '../log/log-appender.ts'
 import type { TransactionMarker } from '../log/producers/transaction-marker.ts'
+import type { MetadataImage } from '../metadata/image.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { Partition } from '../replication/partition.ts'
 import { Fifo } from './fifo.ts'
@@ -32,6 +33,7 @@ export interface TermOptions<S extends Shard> {
   readonly observer: Observer
   readonly settings: BrokerSettings
   readonly rules: CoordinatorRules
+  readonly image: MetadataImage
   readonly topic: InternalTopicKind
   readonly newShard: (log: ShardLog, partition: Partition) => S
   /** How long a write may wait to be committed before it fails. */
@@ -42,10 +44,7 @@ export interface TermOptions<S extends Shard> {
   readonly loadMs?: Recent | undefined
 }
 
-/** The operator decides what to delete, because other brokers may still have the records. */
-const REMEDY =
-  'Nothing was deleted. If other brokers have replicas, stop this broker, remove that directory and start the broker again; ' +
-  'it then copies the partition from them. Without another replica, the same steps leave the partition empty'
+const REMOVAL = 'stop this broker, remove that directory and start the broker again'
 
 interface Waiting {
   /** The write is complete when everything below this offset is committed. */
@@ -184,8 +183,19 @@ export class Term<S extends Shard> implements ShardLog {
     this.#state = 'failed'
     observer.tell({ type: 'CoordinatorLoadFailed', partition: this.name, problem })
     observer.error(
-      `${this.#partition.log.directory} cannot be loaded, so the ${topic.stores} that are stored in it are not served: ${problem}. ${REMEDY}, and ${topic.loss}`,
+      `${this.#partition.log.directory} cannot be loaded, so the ${topic.stores} that are stored in it are not served: ${problem}. ${this.#remedy()}`,
     )
+  }
+
+  /** A damaged replica that has others is repaired, and may hold the only intact copy of some records until then. */
+  #remedy(): string {
+    const { image, topic } = this.#options
+    const { topicId, index, log } = this.#partition
+    if (image.topicById(topicId)?.partitions[index]?.replicas.length === 1)
+      return `Nothing was deleted, and there is no other replica. To go on with an empty partition, ${REMOVAL}; ${topic.loss}`
+    if (log.damage.from !== undefined)
+      return 'Keep that directory. Another replica takes over once it is in sync, and this one is repaired; start the others if they are down'
+    return `Nothing was deleted. If another replica is in sync, ${REMOVAL}; it then copies the partition`
   }
 
   #check(): void {

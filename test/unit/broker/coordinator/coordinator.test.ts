@@ -307,6 +307,20 @@ describe('loading', () => {
     expect(coordinator.shardOf('group')).toBe(errorCode.NOT_COORDINATOR)
     expect(topic.lines.join('\n')).toMatch(new RegExp(`cannot be loaded.*${problem}`))
   })
+
+  it.each([
+    [[1], /no other replica.*remove that directory.*offsets are lost$/],
+    [[1, 2], /Keep that directory.*start the others if they are down$/],
+  ])('of a damaged log with the replicas %j gives the advice %s', async (replicas, advice) => {
+    const topic = await start({ replicas })
+    write({ a: '1' })
+    await topic.pass()
+    topic.machine.node.disk.rot(`${TOPIC}-0/00000000000000000000.log`, 65, 0)
+    topic.elect(2)
+    topic.elect(1)
+    await topic.pass()
+    expect(topic.lines.find((line) => line.includes('cannot be loaded'))).toMatch(advice)
+  })
 })
 
 it('a stop unloads every shard and fails its waiting requests', async () => {
