@@ -23,7 +23,7 @@ import { type AppendResult, LogAppender, type WriteResult } from './log-appender
 import { LogCompaction } from './log-compaction.ts'
 import { LogDamage } from './log-damage.ts'
 import { type GapNote, LogFlusher } from './log-flusher.ts'
-import { allowsGaps, type LogParts } from './log-parts.ts'
+import { allowsGaps, type LogParts, persistCheckpoints } from './log-parts.ts'
 import { LogTruncator } from './log-truncator.ts'
 import { type AbortedDone, findAborted } from './producers/aborted-transactions.ts'
 import type { ProducerState } from './producers/producer-state.ts'
@@ -369,6 +369,11 @@ export class PartitionLog {
    */
   replaceSegments(old: readonly Segment[], cleaned: Segment): Promise<boolean> {
     return this.#compaction.replaceSegments(old, cleaned, () => this.#config.fileDeleteDelayMs)
+  }
+
+  /** Persists the start offset and the recovery point. @throws {DiskError} */
+  checkpoint(): Promise<void> {
+    return persistCheckpoints(this.#parts)
   }
 
   /** Notes that the log is compacted below `offset`. If a crash comes before the next checkpoint, the work is repeated. */

@@ -58,7 +58,10 @@ export class BatchReader {
 
   #fill(segment: Segment, position: number, into: Uint8Array): Promise<number> {
     return promised<number>(this.#world.promises, (done) =>
-      segment.file.read(position, into, (error, count) => done(error && failedRead(error), count)),
+      segment.file.read(position, into, (error, count) => {
+        if (error !== undefined && error.code !== 'CLOSED') segment.noteFailedRead(error)
+        done(error && failedRead(error), count)
+      }),
     )
   }
 }

@@ -4,8 +4,8 @@
  * concurrently on the one thread, so that a small log need not wait for a large one. They share the limits on memory
  * and I/O rate.
  *
- * A corrupt log is reported once and left unchanged until the next restart. If the disk is full or a read fails, the
- * log is tried again after the backoff. Source: Kafka's `LogCleaner`, `LogCleanerManager`.
+ * A corrupt log is reported once, and left unchanged until it is truncated or its start offset moves. If the disk is full or a
+ * read fails, the log is tried again after the backoff. Source: Kafka's `LogCleaner`, `LogCleanerManager`.
  */
 
 import { assert } from '../../../world/assert.ts'
@@ -38,6 +38,9 @@ interface DirtyLog {
   readonly dirtiness: Dirtiness
 }
 
+/** The state of a log when a round began. A truncation or a later start offset may remove the damage that the round has met. */
+type Attempt = Pick<PartitionLog, 'cuts' | 'startOffset'>
+
 /** A shorter wait is not worth a timer. */
 const WAIT_MIN_US = 1000
 /** The offset map must hold a few keys, or nothing would ever be cleaned. */
@@ -52,8 +55,8 @@ export class Cleaner {
   readonly #inProgress = new Set<PartitionLog>()
   /** The logs that the last scan found dirty and that have not had their turn, the dirtiest last. */
   #queue: (() => CommittedLog)[] = []
-  /** Each with the count of its truncations at the time. */
-  readonly #uncleanable = new WeakMap<PartitionLog, number>()
+  /** The logs that the cleaner has given up, and has not cleaned since. */
+  readonly #uncleanable = new WeakMap<PartitionLog, Attempt>()
   /** The number of consecutive rounds that a failed read has ended. */
   readonly #failedReads = new WeakMap<PartitionLog, number>()
   /** Logs whose round was abandoned since the last backoff. */
@@ -133,12 +136,13 @@ export class Cleaner {
     const { log } = dirty
     assert(!this.#inProgress.has(log), 'one round at a time cleans a log')
     this.#inProgress.add(log)
+    const attempt = { cuts: log.cuts, startOffset: log.startOffset }
     const end = (): void => {
       this.#inProgress.delete(log)
       this.#cleanNext()
     }
     this.#options.world.promises.whenSettled(this.#clean(dirty), end, (error) => {
-      this.#failed(log, error)
+      this.#failed(log, attempt, error)
       end()
     })
   }
@@ -170,9 +174,9 @@ export class Cleaner {
     return this.#inProgress.has(log) || this.#isUncleanable(log) || this.#abandoned.has(log)
   }
 
-  /** A truncation may have removed the damage. */
   #isUncleanable(log: PartitionLog): boolean {
-    return this.#uncleanable.get(log) === log.cuts
+    const attempt = this.#uncleanable.get(log)
+    return attempt?.cuts === log.cuts && attempt.startOffset === log.startOffset
   }
 
   async #clean({ log, dirtiness }: DirtyLog): Promise<void> {
@@ -195,20 +199,25 @@ export class Cleaner {
       pauseAfter: (bytes) => this.#pauseAfter(bytes),
       isStopped: () => this.#isStopped,
     })
-    if (await round.clean()) this.#failedReads.delete(log)
+    if (await round.clean()) this.#cleaned(log)
     else this.#abandoned.add(log)
     // A checkpoint lists all logs, so one is written for the whole queue.
     if (this.#queue.length === 0 && !this.#isStopped) this.#options.checkpoint()
   }
 
-  #failed(log: PartitionLog, error: unknown): void {
+  #cleaned(log: PartitionLog): void {
+    this.#failedReads.delete(log)
+    if (this.#uncleanable.delete(log)) this.#options.observer.info(`${log.directory} is compacted again`)
+  }
+
+  #failed(log: PartitionLog, attempt: Attempt, error: unknown): void {
     this.#abandoned.add(log)
-    if (error instanceof UncleanableError) this.#couldNotRead(log, error)
+    if (error instanceof UncleanableError) this.#couldNotRead(log, attempt, error)
     else if (error instanceof DiskError) this.#options.tolerate(error)
     else throw error
   }
 
-  #couldNotRead(log: PartitionLog, error: UncleanableError): void {
+  #couldNotRead(log: PartitionLog, attempt: Attempt, error: UncleanableError): void {
     const { observer } = this.#options
     const failures = (this.#failedReads.get(log) ?? 0) + 1
     // An inspection may find that only an index was wrong.
@@ -219,7 +228,8 @@ export class Cleaner {
         observer.warn(`the cleaner cannot read ${log.directory} and will try again: ${error.message}`)
       return
     }
-    this.#uncleanable.set(log, log.cuts)
+    this.#failedReads.delete(log)
+    this.#uncleanable.set(log, attempt)
     observer.warn(`${log.directory} is no longer compacted, because a part of it cannot be read: ${error.message}`, {
       cause: error.cause instanceof DiskError ? 'disk' : 'corruption',
       partition: log.directory,

@@ -1,7 +1,7 @@
 /**
  * One round of cleaning for one log. First, the last offset of each key in the dirty part goes into a map, until the
  * map is full or the part ends. Then all segments up to that point are rewritten, in groups, without the records that a
- * later one supersedes.
+ * later one supersedes. Damage below the log start offset is left out of the new segments; any other damage fails the round.
  *
  * The round yields to other events between reads and after every `readBytes`, and each batch is a job for the world's lanes. If the
  * log is truncated, removed or no longer compacted meanwhile, or if retention deletes a segment that the round still needs, the
@@ -90,6 +90,7 @@ export class CleaningRound {
   async #clean(): Promise<boolean> {
     const { log, dirtiness } = this.#options
     await log.whileCleaned(() => this.#flush())
+    if (dirtiness.keptFrom > 0 && !this.#isAbandoned) await log.whileCleaned(() => this.#removeDeleted())
     const map = this.#newMap()
     const mappedEnd = await this.#mapKeys(map)
     if (mappedEnd === undefined) return false
@@ -114,6 +115,13 @@ export class CleaningRound {
   #flush(): Promise<void> {
     const { world, log } = this.#options
     return promised<void>(world.promises, (done) => log.flush(() => done(undefined, undefined)))
+  }
+
+  /** The segments that the round leaves out must go first, because it may remove the markers of their transactions. */
+  async #removeDeleted(): Promise<void> {
+    const { log, dirtiness } = this.#options
+    await log.checkpoint()
+    if (!this.#isAbandoned) log.removeBelow(dirtiness.keptFrom)
   }
 
   get #isAbandoned(): boolean {
@@ -195,11 +203,15 @@ export class CleaningRound {
       segmentEnd: Math.max(...group.map(({ batchesEnd }) => batchesEnd)),
       indexAborted: (entry) => cleaned.transactions.append(entry),
     })
-    let isChanged = false
+    const { keptFrom } = dirtiness
+    let isChanged = group[0]!.baseOffset < keptFrom
     for (const segment of group) {
-      known.transactions.addAborted(await this.#abortedIn(segment.baseOffset, segment.endOffset))
+      // The round does not see the markers below `keptFrom`. Their aborted transactions would never end, and take in later records.
+      const start = Math.max(segment.baseOffset, keptFrom)
+      known.transactions.addAborted(await this.#abortedIn(start, segment.endOffset))
       let kept: Uint8Array[] = []
       const visit: Visit = function* (codecs, bytes, at, header) {
+        if (header.lastOffset < keptFrom) return true
         const stays = yield* filter.filter(codecs, bytes, at, header)
         if (stays !== undefined) kept.push(stays)
         isChanged ||= stays?.buffer !== bytes.buffer
@@ -211,7 +223,7 @@ export class CleaningRound {
         kept = []
         await this.#throttle(bytes)
       }
-      await this.#walk(segment, 0, visit, write)
+      await this.#walk(segment, start > segment.baseOffset ? segment.positionOf(start).from : 0, visit, write)
       if (this.#isAbandoned) break
     }
     return isChanged
@@ -223,7 +235,7 @@ export class CleaningRound {
    */
   async #walk(segment: Segment, position: number, visit: Visit, passed?: () => Promise<void>): Promise<void> {
     const { world } = this.#options
-    const [damage] = segment.damage
+    const damage = segment.damageFrom(position)
     if (damage !== undefined) throw new UncleanableError(describeDamage(segment.file.path, damage))
     for (let from = position; from < segment.bytes && !this.#isAbandoned; ) {
       const bytes = await this.#reader.read(segment, from)

@@ -22,6 +22,11 @@ export interface CommittedLog {
 export interface Dirtiness {
   /** Where the dirty part begins. */
   readonly fromOffset: number
+  /**
+   * The round drops the batches that end below this offset, without reading most of them. It is the log start offset if a read has
+   * failed in a segment that begins below it, and otherwise 0.
+   */
+  readonly keptFrom: number
   /** All cleanable segments in ascending order, including the clean ones. Empty if nothing is dirty. */
   readonly segments: readonly Segment[]
   /** The share of their bytes that is dirty, from 0 to 1. */
@@ -51,17 +56,26 @@ export function dirtinessOf(
     activeBase: log.segments.at(-1)!.baseOffset,
     youngBase: young?.baseOffset,
   })
-  const segments = log.segments.filter((_, index) => (log.segments[index + 1]?.baseOffset ?? Infinity) <= end)
+  const keptFrom = keptFromOf(log)
+  const segments = log.segments.filter(
+    ({ baseOffset, batchesEnd }, index) =>
+      (log.segments[index + 1]?.baseOffset ?? Infinity) <= end && (baseOffset >= keptFrom || batchesEnd > keptFrom),
+  )
   const dirty = segments.filter((segment) => isDirty(segment, fromOffset))
   const dirtyBytes = bytesOf(dirty)
   const bytes = bytesOf(segments)
-  if (dirtyBytes === 0) return { fromOffset, segments: [], ratio: 0, isWorthIt: false, removesTombstones: false }
+  if (dirtyBytes === 0)
+    return { fromOffset, keptFrom, segments: [], ratio: 0, isWorthIt: false, removesTombstones: false }
   const ratio = dirtyBytes / bytes
   const isOverdue = dirty.some(
     ({ firstTimestamp = 0 }) => firstTimestamp > 0 && firstTimestamp < nowMs - maxCompactionLagMs,
   )
   const isWorthIt = isOverdue || ratio > minCleanableDirtyRatio
-  return { fromOffset, segments, ratio, isWorthIt, removesTombstones: rules.removesTombstones(areAllInSync) }
+  return { fromOffset, keptFrom, segments, ratio, isWorthIt, removesTombstones: rules.removesTombstones(areAllInSync) }
+}
+
+function keptFromOf({ segments, startOffset }: PartitionLog): number {
+  return segments.some(({ baseOffset, hasFailedRead }) => baseOffset < startOffset && hasFailedRead) ? startOffset : 0
 }
 
 function isDirty({ endOffset }: Segment, fromOffset: number): boolean {

@@ -4,10 +4,18 @@ import { Cleaner } from '../../../../../src/broker/log/cleaner/cleaner.ts'
 import type { PartitionLog } from '../../../../../src/broker/log/partition-log.ts'
 import { logRules } from '../../../../../src/broker/log/rules.ts'
 import { Observer } from '../../../../../src/broker/observe/observer.ts'
-import { createLog, createLogIn, flush, logFile, valuesOf } from '../../../../../src/properties/fixtures/log-fixture.ts'
+import {
+  createLog,
+  createLogIn,
+  flush,
+  logFile,
+  markerOf,
+  valuesOf,
+} from '../../../../../src/properties/fixtures/log-fixture.ts'
 import { SimulatedMachine } from '../../../../../src/properties/fixtures/simulated-machine.ts'
+import { batchBaseOffset, batchBytes } from '../../../../../src/protocol/record-batch.ts'
 import type { DiskError } from '../../../../../src/world/disk.ts'
-import { appendKeyed, smallSegments } from '../../../../support/broker/cleaner-fixture.ts'
+import { appendKeyed, contentOf, smallSegments } from '../../../../support/broker/cleaner-fixture.ts'
 
 let machine: SimulatedMachine
 let log: PartitionLog
@@ -183,5 +191,100 @@ describe('the cleaner', () => {
     cleaner.stop()
     await machine.runAll()
     expect(log.cleanedTo).toBe(0)
+  })
+})
+
+describe('a log that the cleaner has given up', () => {
+  const GIVEN_UP = expect.stringContaining('orders-0 is no longer compacted')
+  const RESUMED = 'orders-0 is compacted again'
+  const inTransaction = (baseSequence: number) => ({
+    producerId: 7,
+    producerEpoch: 0,
+    baseSequence,
+    isTransactional: true,
+  })
+  const left = () =>
+    contentOf(machine, log)
+      .flat()
+      .filter((batch) => !batch.endsWith('empty'))
+
+  /** Puts what `append` appends into one segment, and begins the next with `z=1`. */
+  function inOneSegment(append: () => void): void {
+    const { config } = log
+    log.configure({ ...config, segmentBytes: 10_000 })
+    append()
+    log.configure(config)
+    appendKeyed(log, ['z=1'])
+  }
+
+  /** Changes several bytes of a batch of the first segment, so that nothing is known about it. */
+  async function damage(offset: number): Promise<void> {
+    await flush(machine, log)
+    const bytes = machine.peek(logFile(0))
+    let at = 0
+    while (batchBaseOffset(bytes, at) < offset) at += batchBytes(bytes, at)
+    for (const byte of [45, 50, 64, 66]) machine.node.disk.rot(logFile(0), at + byte, 3)
+  }
+
+  async function deleteBelow(offset: number): Promise<void> {
+    await pass(200_000)
+    log.moveStart(offset)
+    await pass(200_000)
+  }
+
+  it('is compacted again once its start has passed all the damage', async () => {
+    inOneSegment(() => appendKeyed(log, ['a=1', 'b=1', 'c=1', 'd=1', 'a=2', 'e=1', 'a=3']))
+    await damage(1)
+    await damage(3)
+    startCleaner()
+    await deleteBelow(2)
+    expect([lines, log.cleanedTo]).toEqual([[GIVEN_UP, GIVEN_UP], 0])
+    await deleteBelow(4)
+    expect([lines.slice(2), left(), log.damage.from]).toEqual([[RESUMED], ['5 e=1', '6 a=3', '7 z=1'], undefined])
+  })
+
+  it('does not wait for retention to remove a damaged segment below its start', async () => {
+    appendKeyed(log, ['a=1', 'a=2', 'a=3', 'z=1'])
+    await damage(0)
+    startCleaner()
+    await deleteBelow(1)
+    expect(lines).toEqual([GIVEN_UP, RESUMED])
+    expect(left()).toEqual(['2 a=3', '3 z=1'])
+  })
+
+  it('is compacted again once its start has passed a segment that the disk cannot read', async () => {
+    appendKeyed(log, ['a=1', 'a=2', 'a=3', 'z=1'])
+    machine.node.disk.injector = ({ kind, path }) =>
+      kind === 'read' && path === logFile(0) ? { kind: 'error' } : undefined
+    startCleaner()
+    await deleteBelow(1)
+    expect([lines.slice(1), log.cleanedTo]).toEqual([[GIVEN_UP, RESUMED], 3])
+  })
+
+  it("keeps a producer's committed records if the damage was the marker of its aborted transaction", async () => {
+    inOneSegment(() => {
+      appendKeyed(log, ['a=1'], inTransaction(0))
+      log.append(markerOf('ABORT', 7), 0)
+      appendKeyed(log, ['b=1'], inTransaction(1))
+      appendKeyed(log, ['c=1'], inTransaction(2))
+      log.append(markerOf('COMMIT', 7), 0)
+    })
+    await damage(1)
+    startCleaner()
+    await deleteBelow(2)
+    expect([lines.at(-1), left()]).toEqual([RESUMED, ['2 b=1', '3 c=1', '4 marker', '5 z=1']])
+  })
+
+  it('removes the rest of an aborted transaction that began before the damage', async () => {
+    inOneSegment(() => {
+      appendKeyed(log, ['a=1'], inTransaction(0))
+      appendKeyed(log, ['b=1', 'c=1'])
+      appendKeyed(log, ['c=2'], inTransaction(1))
+      log.append(markerOf('ABORT', 7), 0)
+    })
+    await damage(1)
+    startCleaner()
+    await deleteBelow(2)
+    expect([lines.at(-1), left()]).toEqual([RESUMED, ['2 c=1', '4 marker', '5 z=1']])
   })
 })
