@@ -1,15 +1,16 @@
 /**
- * Damages one file of one of three real brokers, starts them in a random order, and checks that the damage stays there.
+ * Damages one file on each of one to three real brokers, kills and starts them in a random order, and checks that the damage spreads
+ * no further.
  *
- * Each trial copies the files of a stopped cluster. After the start, the damaged broker becomes the leader wherever it is in
- * sync, and clients that do not verify checksums read everything. A control trial without damage comes first for each way of
- * stopping. Takes about a quarter of an hour.
+ * Each trial copies the files of a stopped cluster. A reader runs during the kills, some of which interrupt starts and repairs. Then each
+ * damaged broker becomes the leader wherever it is in sync, and clients that do not verify checksums read. A control trial without damage
+ * comes first for each way of stopping. Takes about half an hour.
  *
- * Fails if an acknowledged record leaves an intact replica, a client gets a wrong result, or a bug ends a broker. Refused
- * starts and unavailable partitions are only counted. So is the one loss that Kafka's guarantee allows: that of the unflushed
- * records of a killed broker that was the only in-sync replica (`damage/unflushed-loss.ts`).
+ * Fails if an acknowledged record loses its last intact copy or leaves the log of an undamaged broker, if a client gets a wrong result,
+ * or if a bug ends a broker. Refused starts and clusters that do not heal by themselves are only counted. So is the one truncation that
+ * Kafka's guarantee allows (`damage/unflushed-loss.ts`), but those records must stay in some file too.
  *
- * A seed fixes the damages and the order of the starts, but the brokers' own files differ a little in each preparation. So
+ * A seed fixes the damages and the order of the kills and starts, but the brokers' own files differ a little in each preparation. So
  * the prepared files are kept after a failure, and the command that repeats it names them.
  */
 
@@ -33,17 +34,29 @@ interface Options {
   readonly seed: number
   readonly only?: number
   readonly damages: readonly DamageKind[]
+  readonly nodes: readonly string[]
   readonly stops: readonly Stop[]
   readonly patience: number
   readonly data?: string
 }
 
 const ALL_STOPS = Object.keys(STOPS) as readonly Stop[]
-const command = program('damage', 'Damages one file of one of three brokers, and checks that the damage stays there.')
-  .option('--trials <n>', 'number of trials', count, 300)
-  .option('--seed <n>', 'seed of the damages and of the orders of starts', seed, 1)
+/** Only damage on all three nodes leaves no complete replica, so it is drawn most. */
+const NODE_COUNTS: readonly string[] = ['1', '2', '3', '3']
+const command = program(
+  'damage',
+  'Damages files of three brokers, kills and starts them, and checks that the damage spreads no further.',
+)
+  .option('--trials <n>', 'number of trials', count, 200)
+  .option('--seed <n>', 'seed of the damages and of the orders of kills and starts', seed, 1)
   .option('--only <n>', "run only this trial, print the nodes' log lines, and keep its files", count)
   .option('--damages <kinds>', 'kinds of damage, separated by commas', someOf(DAMAGE_KINDS), DAMAGE_KINDS)
+  .option(
+    '--nodes <counts>',
+    'numbers of damaged nodes to draw from, separated by commas',
+    someOf(IDS.map(String)),
+    NODE_COUNTS,
+  )
   .option('--stops <kinds>', 'ways of stopping before the damage, separated by commas', someOf(ALL_STOPS), ALL_STOPS)
   .option('--patience <ms>', 'how long a trial waits for the cluster to settle; longer on a busy machine', count, 3000)
   .option('--data <dir>', 'keep the prepared files here, and use those of an earlier run')
@@ -80,7 +93,12 @@ process.exitCode = failed().length === 0 ? 0 : 1
 
 async function runNumber(number: number): Promise<void> {
   const dice = new Dice(options.seed, number)
-  const trial = chooseTrial(await preparedFor(dice.oneOf(options.stops)), options.damages, dice)
+  const trial = chooseTrial(
+    await preparedFor(dice.oneOf(options.stops)),
+    Number(dice.oneOf(options.nodes)),
+    options.damages,
+    dice,
+  )
   print(`trial ${number}: ${describeTrial(trial)}`)
   const beganMs = performance.now()
   const cpu = process.cpuUsage()
@@ -105,7 +123,7 @@ async function preparedFor(stop: Stop): Promise<Prepared> {
 
 /** Without damage everything must be readable. Otherwise the trials could pass only because nothing was read. */
 async function runControl(files: Prepared): Promise<void> {
-  const trial = chooseTrial(files, [], new Dice(options.seed, 0))
+  const trial = chooseTrial(files, 0, [], new Dice(options.seed, 0))
   print(`control: ${describeTrial(trial)}`)
   const outcome = await runTrial(trial, { folder, patienceMs: HEALTHY_MS, onLine: () => undefined })
   const problems = [...failuresOf(outcome), ...remarksOf(outcome)]
@@ -127,7 +145,7 @@ async function portsOf(directory: string): Promise<readonly number[]> {
 }
 
 function commandFor(number: number): string {
-  const changed = (['damages', 'stops', 'patience'] as const)
+  const changed = (['damages', 'nodes', 'stops', 'patience'] as const)
     .filter((name) => command.getOptionValueSource(name) === 'cli')
     .map((name) => ` --${name} ${options[name]}`)
   return `${command.name()} --seed ${options.seed} --only ${number}${changed.join('')} --data ${data}`

@@ -9,9 +9,11 @@ import type { Uuid } from '../../../src/protocol/uuid.ts'
 import { nativeCodecs } from '../../../src/real/codecs.ts'
 import { type AbortedTransaction, consume } from '../../../tools/soak/damage/consumer.ts'
 import type { Damage } from '../../../tools/soak/damage/damages.ts'
-import { missingRecords, wrongReading } from '../../../tools/soak/damage/judge.ts'
+import { describeMissing, missingRecords, recordsWithoutCopy, wrongReading } from '../../../tools/soak/damage/judge.ts'
 import { type Entry, type Ledger, OFFSETS_TOPIC } from '../../../tools/soak/damage/ledger.ts'
+import { chooseSteps } from '../../../tools/soak/damage/steps.ts'
 import { unflushedLossOf } from '../../../tools/soak/damage/unflushed-loss.ts'
+import { Dice } from '../../../tools/soak/hostile/dice.ts'
 
 const entry = (offset: number, state: Entry['state'] = 'committed', key = `key ${offset}`): Entry => ({
   offset,
@@ -104,6 +106,23 @@ describe('the judge of files', () => {
     expect(missingRecords(ledger, directory)).toEqual(['orders: 6 records from offset 0 to 6'])
   })
 
+  test('finds an intact copy in a file of any name, also after a batch whose length is wrong', () => {
+    const one = nodeWith([flipped(first, 9), aborted, marker, last, flipped(open, 18)])
+    renameSync(join(one, 'orders-0', SEGMENT), join(one, 'orders-0', 'any.name'))
+    renameSync(join(one, 'orders-0'), join(one, 'orders-0.0-stray'))
+    const withoutCopy = (...others: string[]) => describeMissing(recordsWithoutCopy(ledger, [one, ...others]))
+    expect(withoutCopy()).toEqual(['orders: 3 records from offset 0 to 6'])
+    expect(withoutCopy(nodeWith([first, flipped(open, 7)]))).toEqual(['orders: the record at offset 6'])
+    expect(withoutCopy(nodeWith([first]), nodeWith([open]))).toEqual([])
+  })
+
+  test('misses a marker, although a later one has its key', () => {
+    const markers = [entry(3, 'committed', '\0\0\0\0'), entry(7, 'committed', '\0\0\0\0')]
+    const directory = nodeWith([first, aborted, last, open, batchOf([markers[1]!])])
+    const missing = recordsWithoutCopy({ ...ledger, internal: { orders: markers } }, [directory])
+    expect(describeMissing(missing)).toEqual(['orders: the record at offset 3'])
+  })
+
   test("misses a coordinator's record unless a later one has its key", () => {
     const commits = [entry(0, 'committed', 'billing'), entry(1, 'committed', 'audit'), entry(2, 'committed', 'billing')]
     const ofCommits = { ...ledger, topics: {}, internal: { [OFFSETS_TOPIC]: commits } }
@@ -116,7 +135,14 @@ describe('the loss that a power loss would have caused too', () => {
   const topicId = 'oNQbK3Q1TxiKpGVDqZ3CQA' as Uuid
   const segment = Buffer.concat([first, aborted, marker])
 
-  function lossOf({ topic = 'min-isr-1', isr = [3], recoveryPoint = 2, kind = 'cut' as Damage['kind'], more = '' }) {
+  function lossOf({
+    topic = 'min-isr-1',
+    isr = [3],
+    recoveryPoint = 2,
+    kind = 'cut' as Damage['kind'],
+    more = '',
+    hasAnotherFailed = false,
+  }) {
     const directory = mkdtempSync(join(tmpdir(), 'samsa-unflushed-'))
     onTestFinished(() => rmSync(directory, { recursive: true }))
     const value = encodeMetadataRecord({ type: 'PartitionChangeRecord', version: 2, partitionId: 0, topicId, isr })
@@ -133,12 +159,16 @@ describe('the loss that a power loss would have caused too', () => {
       mkdirSync(dirname(join(directory, name)), { recursive: true })
       writeFileSync(join(directory, name), bytes)
     }
-    const bytes = segment.subarray(0, first.length + 5)
-    return unflushedLossOf(directory, 3, { kind, path, bytes, fileKind: '', described: '' })
+    const bytes = kind === 'cut' ? segment.subarray(0, first.length + 5) : flipped(segment, first.length + 30)
+    return unflushedLossOf(directory, { node: 3, kind, path, bytes, fileKind: '', described: '' }, hasAnotherFailed)
   }
 
   test('begins at the first batch that a killed sole in-sync replica has lost', () => {
     expect(lossOf({})).toEqual({ topic: 'min-isr-1', fromOffset: 2 })
+  })
+
+  test('begins there in any topic if another node has failed too', () => {
+    expect(lossOf({ topic: 'plain', isr: [2, 3], hasAnotherFailed: true })).toEqual({ topic: 'plain', fromOffset: 2 })
   })
 
   test.each([
@@ -148,7 +178,17 @@ describe('the loss that a power loss would have caused too', () => {
     ['the segment was rolled', { more: 'min-isr-1-0/4.log' }],
     ['the broker has stopped cleanly', { more: '.kafka_cleanshutdown' }],
     ['a bit has flipped', { kind: 'bit' as const }],
+    ['several bytes have changed inside a batch', { kind: 'bytes' as const, hasAnotherFailed: true }],
   ])('is not the case if %s', (_, change) => {
     expect(lossOf(change)).toBeUndefined()
   })
+})
+
+test('the steps after a damage kill only running nodes, at least once, and end with all nodes running', () => {
+  for (let number = 0; number < 100; number++) {
+    const steps = chooseSteps([2], new Dice(1, number)).filter(({ act }) => act !== 'lead')
+    const ofNodes = [1, 2, 3].map((node) => steps.flatMap(({ act, id }) => (id === node ? [act] : [])).join(' '))
+    expect(ofNodes).toEqual(Array(3).fill(expect.stringMatching(/^start( kill start)*$/)))
+    expect(steps.length).toBeGreaterThan(3)
+  }
 })

@@ -3,14 +3,16 @@
  * in the broker's parser cannot hide itself. Source: "Record Batch" in Kafka's documentation of the message format.
  */
 
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { nativeCodecs } from '../../../src/real/codecs.ts'
 
 export const HEADER_BYTES = 61
 /** The base offset, the length, the leader epoch and the magic byte, which the checksum does not cover. */
 export const UNCHECKED_BYTES = 17
-const LENGTH_END = 12
+export const LENGTH_END = 12
+const MAGIC_AT = 16
+const MAGIC = 2
 const CHECKSUM_END = 21
 const CODECS = [undefined, 'gzip', 'snappy', 'lz4', 'zstd'] as const
 const LOG_APPEND_TIME = 0x08
@@ -51,7 +53,7 @@ export function splitBatches(bytes: Buffer): Buffer[] {
 /** Does not verify the checksum. Returns undefined if the batch is malformed. */
 export function parseBatch(bytes: Buffer): Batch | undefined {
   const attributes = bytes.readInt16BE(CHECKSUM_END)
-  if (bytes[16] !== 2 || (attributes & 7) >= CODECS.length) return undefined
+  if (bytes[MAGIC_AT] !== MAGIC || (attributes & 7) >= CODECS.length) return undefined
   const codec = CODECS[attributes & 7]
   const stored = bytes.subarray(HEADER_BYTES)
   const body = codec === undefined ? stored : nativeCodecs.decompress(codec, stored, DECOMPRESSED_BYTES_MAX)
@@ -80,9 +82,34 @@ export function storedRecords(directory: string): Map<number, LogRecord> {
   const records = names
     .sort()
     .flatMap((name) => splitBatches(readFileSync(join(directory, name))))
-    .filter((batch) => nativeCodecs.crc32c(batch, CHECKSUM_END, batch.length) === batch.readUInt32BE(UNCHECKED_BYTES))
+    .filter(hasChecksum)
     .flatMap((batch) => parseBatch(batch)?.records ?? [])
   return new Map(records.map((record) => [record.offset, record]))
+}
+
+/**
+ * The records of every batch with a valid checksum, at any position in any file of a topic's partition, whatever the file or its
+ * directory is called now. `directory` is a node's.
+ */
+export function recordsAnywhere(directory: string, topic: string): LogRecord[] {
+  return readdirSync(directory, { recursive: true, encoding: 'utf8' })
+    .filter((path) => path.startsWith(`${topic}-0`) && statSync(join(directory, path)).isFile())
+    .flatMap((path) => intactBatches(readFileSync(join(directory, path))))
+    .flatMap((batch) => parseBatch(batch)?.records ?? [])
+}
+
+function intactBatches(bytes: Buffer): Buffer[] {
+  const batches: Buffer[] = []
+  for (let at = 0; at + HEADER_BYTES <= bytes.length; at++) {
+    if (bytes[at + MAGIC_AT] !== MAGIC) continue
+    const end = at + LENGTH_END + bytes.readInt32BE(at + 8)
+    if (end >= at + HEADER_BYTES && end <= bytes.length) batches.push(bytes.subarray(at, end))
+  }
+  return batches.filter(hasChecksum)
+}
+
+function hasChecksum(batch: Buffer): boolean {
+  return nativeCodecs.crc32c(batch, CHECKSUM_END, batch.length) === batch.readUInt32BE(UNCHECKED_BYTES)
 }
 
 class Cursor {

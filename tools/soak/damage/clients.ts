@@ -7,7 +7,7 @@ import { type Reading, wrongReading } from './judge.ts'
 import { type Entry, type Ledger, OFFSETS_TOPIC } from './ledger.ts'
 import { Patience } from './patience.ts'
 import type { Requests } from './requests.ts'
-import { CONSUMED_TOPIC } from './workload.ts'
+import { ALL_TOPICS, CONSUMED_TOPIC } from './workload.ts'
 
 const READ_COMMITTED = 1
 const EARLIEST = -2
@@ -15,9 +15,11 @@ const FETCH_BYTES = { whole: 1 << 20, probe: 700 }
 /** Reads and searches begin at every nth record. */
 const STRIDE = { damaged: 2, other: 25 }
 
-/** By topic or group, the first problem of each kind. */
+/** By topic, the first problem of each kind. */
 export interface Experience {
   readonly wrong: Map<string, string>
+  /** Wrong results that show a log to end earlier than it did: an offset that is used again, or an older committed offset. */
+  readonly regressed: Map<string, string>
   readonly unreadable: Map<string, string>
   readonly unwritable: Set<string>
   /** The topics in which records that DeleteRecords had removed were read again. */
@@ -27,28 +29,48 @@ export interface Experience {
 export class Clients {
   readonly experience: Experience = {
     wrong: new Map(),
+    regressed: new Map(),
     unreadable: new Map(),
     unwritable: new Set(),
     undeleted: new Set(),
   }
   readonly #requests: Requests
   readonly #ledger: Ledger
-  readonly #patienceMs: number
+  readonly #damagedTopics: ReadonlySet<string>
+  #samples = 0
 
-  constructor(requests: Requests, ledger: Ledger, patienceMs: number) {
+  constructor(requests: Requests, ledger: Ledger, damagedTopics: ReadonlySet<string>) {
     this.#requests = requests
     this.#ledger = ledger
-    this.#patienceMs = patienceMs
+    this.#damagedTopics = damagedTopics
   }
 
-  /** Uses all topics and groups at the same time. */
-  async run(damagedTopic: string | undefined): Promise<void> {
-    const topics = Object.keys(this.#ledger.topics).map(async (topic) => {
-      const patience = new Patience(this.#patienceMs)
-      await this.#read(topic, topic === damagedTopic ? STRIDE.damaged : STRIDE.other, patience)
-      await this.#write(topic)
+  /** Reads each damaged topic until the first failure, from another offset at each call. It retries nothing, so it suits any state. */
+  async sample(): Promise<void> {
+    await this.#requests.view()
+    for (const topic of this.#damagedTopics) {
+      const committed = this.#ledger.topics[topic]?.filter(({ state }) => state === 'committed')
+      if (committed !== undefined) await this.#readOn(topic, committed[this.#samples % committed.length]!.offset)
+    }
+    this.#samples += STRIDE.other
+  }
+
+  /** Reads these topics at the same time, and the groups' offsets if their topic is among them. It replaces what was noted as unreadable. */
+  async read(patienceMs: number, topics: readonly string[] = ALL_TOPICS): Promise<void> {
+    const reads = topics.map(async (topic) => {
+      this.experience.unreadable.delete(topic)
+      const patience = new Patience(patienceMs)
+      if (topic === OFFSETS_TOPIC)
+        for (const group of Object.keys(this.#ledger.groups)) await this.#fetchOffset(group, patience)
+      if (topic in this.#ledger.topics)
+        await this.#read(topic, STRIDE[this.#damagedTopics.has(topic) ? 'damaged' : 'other'], patience)
     })
-    await Promise.all([...topics, ...Object.keys(this.#ledger.groups).map((group) => this.#fetchOffset(group))])
+    await Promise.all(reads)
+  }
+
+  /** Writes one more record to each topic. The ledger does not have it, so nothing may be read afterwards. */
+  async write(patienceMs: number): Promise<void> {
+    await Promise.all(Object.keys(this.#ledger.topics).map((topic) => this.#write(topic, patienceMs)))
   }
 
   async #read(topic: string, stride: number, patience: Patience): Promise<void> {
@@ -59,7 +81,8 @@ export class Clients {
     if (position !== undefined) this.#judge(topic, 'from the earliest offset', { from: 0, to: position, records: [] })
     while (position !== undefined && position < end)
       position = await this.#fetch(topic, position, FETCH_BYTES.whole, patience)
-    if (position !== undefined) await this.#readRest(topic, position)
+    // Behind the last committed record, a reader must get nothing.
+    if (position !== undefined) await this.#readOn(topic, position)
     for (const { offset, timestamp } of committed.filter((_, index) => index % stride === 1)) {
       await this.#fetch(topic, offset, FETCH_BYTES.probe, patience)
       const found = await this.#search(topic, timestamp, patience)
@@ -70,8 +93,7 @@ export class Clients {
     }
   }
 
-  /** Reads on behind the last committed record, where a reader must get nothing. */
-  async #readRest(topic: string, from: number): Promise<void> {
+  async #readOn(topic: string, from: number): Promise<void> {
     let position: number | string = from
     while (typeof position === 'number') position = await this.#fetchOnce(topic, position, FETCH_BYTES.whole)
   }
@@ -105,33 +127,34 @@ export class Clients {
     })
   }
 
-  async #fetchOffset(groupId: string): Promise<void> {
-    const name = `group ${groupId}`
+  async #fetchOffset(groupId: string, patience: Patience): Promise<void> {
     const body = { groupId, topics: [{ name: CONSUMED_TOPIC, partitionIndexes: [0] }], requireStable: true }
-    const offset = await this.#retry(name, new Patience(this.#patienceMs), async () => {
+    const offset = await this.#retry(OFFSETS_TOPIC, patience, async () => {
       const id = this.#requests.leaderOf(OFFSETS_TOPIC)
       const response = await this.#requests.ask(id, apis.offsetFetch, 7, body)
       if (response?.errorCode !== 0) return failureOf(response)
       const answer = response.topics[0]?.partitions[0]
       return answer?.errorCode === 0 ? Number(answer.committedOffset) : failureOf(answer)
     })
-    const expected = this.#ledger.groups[groupId]
+    const expected = this.#ledger.groups[groupId]!
     if (offset === undefined || offset === expected) return
-    this.experience.wrong.set(name, `the committed offset is ${offset}, not ${expected}`)
+    const { regressed, wrong } = this.experience
+    const problems = offset < expected ? regressed : wrong
+    problems.set(OFFSETS_TOPIC, `the committed offset of ${groupId} is ${offset}, not ${expected}`)
   }
 
   /** Writes one more record, which must come after all that were acknowledged. */
-  async #write(topic: string): Promise<void> {
-    const { wrong, unreadable, unwritable } = this.experience
+  async #write(topic: string, patienceMs: number): Promise<void> {
+    const { regressed, unreadable, unwritable } = this.experience
     const last = this.#ledger.topics[topic]!.at(-1)!
     const record = { timestamp: Date.now(), key: 'last', value: 'written after the damage', headers: [] }
     // The readers have already waited for a partition that does not respond.
-    const offset = await new Patience(unreadable.has(topic) ? this.#patienceMs / 4 : this.#patienceMs).until(() =>
+    const offset = await new Patience(unreadable.has(topic) ? patienceMs / 4 : patienceMs).until(() =>
       this.#requests.produce(topic, this.#ledger.producer, [record], 'none'),
     )
     if (offset === undefined) unwritable.add(topic)
-    else if (offset <= last.offset && !wrong.has(topic)) {
-      wrong.set(topic, `a new record got offset ${offset}, but records up to ${last.offset} had been acknowledged`)
+    else if (offset <= last.offset) {
+      regressed.set(topic, `a new record got offset ${offset}, but records up to ${last.offset} had been acknowledged`)
     }
   }
 

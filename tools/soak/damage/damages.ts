@@ -1,23 +1,26 @@
 /**
- * Chooses one damage in the directory of a node: first what happens, then the kind of file, the file and the place. So small
- * files and the headers of batches are hit often. The kinds of files come from their names, so new ones are included.
+ * Chooses one damage in the directory of each of some nodes: first what happens, then the kind of file, the file and the place. So
+ * small files and the headers of batches are hit often. The kinds of files come from their names, so new ones are included.
  */
 
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join, sep } from 'node:path'
 import type { Dice } from '../hostile/dice.ts'
-import { HEADER_BYTES, splitBatches, UNCHECKED_BYTES } from './batches.ts'
+import { HEADER_BYTES, parseBatch, splitBatches, UNCHECKED_BYTES } from './batches.ts'
 import { METADATA_TOPIC } from './ledger.ts'
 
-const WEIGHTS = { bit: 10, byte: 2, sector: 2, cut: 2, emptied: 1, deleted: 2 }
+/** `bytes` changes several bytes that are close together, and `marker` up to as many in a transaction's marker. */
+const WEIGHTS = { bit: 6, byte: 2, bytes: 5, marker: 5, sector: 2, cut: 2, emptied: 1, deleted: 2 }
 export type DamageKind = keyof typeof WEIGHTS
 export const DAMAGE_KINDS = Object.keys(WEIGHTS) as readonly DamageKind[]
 
 /** Every other kind of file has the weight 1. */
 const FILE_WEIGHTS: Readonly<Record<string, number>> = { 'topic .log': 10, 'coordinator .log': 3, 'metadata .log': 3 }
 const SECTOR_BYTES = 512
+const CHANGED_BYTES_MAX = 6
 
 export interface Damage {
+  readonly node: number
   readonly kind: DamageKind
   readonly fileKind: string
   /** Relative to the node's directory, with forward slashes. */
@@ -27,24 +30,65 @@ export interface Damage {
   readonly bytes: Buffer | undefined
 }
 
-export function chooseDamage(directory: string, kinds: readonly DamageKind[], dice: Dice): Damage {
-  const kind = weighted(dice, kinds, (each) => WEIGHTS[each])
-  const paths = readdirSync(directory, { recursive: true, encoding: 'utf8' })
+/** `folder` has the nodes' directories. Several damages mostly hit the same partition, because its replicas depend on each other. */
+export function chooseDamages(
+  folder: string,
+  nodes: readonly number[],
+  kinds: readonly DamageKind[],
+  dice: Dice,
+): Damage[] {
+  const isInOnePartition = nodes.length > 1 && !dice.onceIn(4)
+  const damages: Damage[] = []
+  for (const node of nodes) {
+    const shared = damages[0] && topicOf(damages[0].path)
+    const isAimedAt = (path: string): boolean => {
+      const topic = topicOf(path)
+      return !isInOnePartition || (topic !== undefined && topic !== METADATA_TOPIC && topic === (shared ?? topic))
+    }
+    damages.push({ node, ...chooseDamage(join(folder, String(node)), isAimedAt, kinds, dice) })
+  }
+  return damages
+}
+
+/** The topic that a file of a node belongs to, if any. */
+export function topicOf(path: string): string | undefined {
+  return /^(.*)-0\//.exec(path)?.[1]
+}
+
+function chooseDamage(
+  directory: string,
+  isAimedAt: (path: string) => boolean,
+  kinds: readonly DamageKind[],
+  dice: Dice,
+): Omit<Damage, 'node'> {
+  const files = readdirSync(directory, { recursive: true, encoding: 'utf8' })
     .map((path) => path.replaceAll(sep, '/'))
-    .filter((path) => {
-      const stats = statSync(join(directory, path))
-      return stats.isFile() && (stats.size > 0 || kind === 'deleted')
-    })
+    .filter((path) => isAimedAt(path) && statSync(join(directory, path)).isFile())
     .sort()
-  const fileKinds = [...new Set(paths.map(fileKindOf))].sort()
-  // The loop repeats only if a sector was zero before.
+    .map((path) => ({ path, before: readFileSync(join(directory, path)) }))
+  // The loop repeats only if the partition has no markers, or if a sector was zero before.
   for (;;) {
+    const kind = weighted(dice, kinds, (each) => WEIGHTS[each])
+    const fitting = files.filter(({ path, before }) =>
+      kind === 'marker' ? markersIn(path, before).length > 0 : before.length > 0 || kind === 'deleted',
+    )
+    if (fitting.length === 0) continue
+    const fileKinds = [...new Set(fitting.map(({ path }) => fileKindOf(path)))].sort()
     const fileKind = weighted(dice, fileKinds, (each) => FILE_WEIGHTS[each] ?? 1)
-    const path = dice.oneOf(paths.filter((each) => fileKindOf(each) === fileKind))
-    const before = readFileSync(join(directory, path))
-    const { bytes, described } = damaged(kind, Buffer.from(before), placeIn(path, before, dice), dice)
+    const { path, before } = dice.oneOf(fitting.filter((file) => fileKindOf(file.path) === fileKind))
+    const batches = kind === 'marker' ? markersIn(path, before) : batchesIn(path, before)
+    const { bytes, described } = damaged(kind, Buffer.from(before), placeIn(before, batches, dice), dice)
     if (bytes?.equals(before) !== true) return { kind, fileKind, path, bytes, described: `${path}: ${described}` }
   }
+}
+
+function batchesIn(path: string, bytes: Buffer): Buffer[] {
+  return /\.log$|\d\.checkpoint$/.test(path) ? splitBatches(bytes) : []
+}
+
+/** The metadata log has other control batches. */
+function markersIn(path: string, bytes: Buffer): Buffer[] {
+  return topicOf(path) === METADATA_TOPIC ? [] : batchesIn(path, bytes).filter((batch) => parseBatch(batch)?.isControl)
 }
 
 function fileKindOf(path: string): string {
@@ -60,20 +104,25 @@ interface Place {
   readonly at: number
   /** Where the batch at this place begins, if the file has batches. */
   readonly batchAt?: number
+  /** Where that batch ends, or else the file. */
+  readonly end: number
 }
 
-function placeIn(path: string, bytes: Buffer, dice: Dice): Place {
-  const batches = /\.log$|\d\.checkpoint$/.test(path) ? splitBatches(bytes) : []
-  if (batches.length === 0) return { at: dice.below(bytes.length) }
+function placeIn(bytes: Buffer, batches: readonly Buffer[], dice: Dice): Place {
+  if (batches.length === 0) return { at: dice.below(bytes.length), end: bytes.length }
   const batch = dice.oneOf([batches[0]!, batches.at(-1)!, dice.oneOf(batches), dice.oneOf(batches)])
   const batchAt = batch.byteOffset - bytes.byteOffset
-  return { at: batchAt + dice.below(dice.oneOf([UNCHECKED_BYTES, HEADER_BYTES, batch.length])), batchAt }
+  return {
+    at: batchAt + dice.below(dice.oneOf([UNCHECKED_BYTES, HEADER_BYTES, batch.length])),
+    batchAt,
+    end: batchAt + batch.length,
+  }
 }
 
 function damaged(
   kind: DamageKind,
   bytes: Buffer,
-  { at, batchAt }: Place,
+  { at, batchAt, end }: Place,
   dice: Dice,
 ): Pick<Damage, 'bytes' | 'described'> {
   const where = `byte ${at} of ${bytes.length}${batchAt === undefined ? '' : ` (byte ${at - batchAt} of its batch)`}`
@@ -84,10 +133,21 @@ function damaged(
       bytes[at] = before ^ (kind === 'bit' ? 1 << dice.below(8) : 1 + dice.below(255))
       return { bytes, described: `${where} changed from 0x${before.toString(16)} to 0x${bytes[at].toString(16)}` }
     }
+    case 'bytes':
+    case 'marker': {
+      const others = Array.from({ length: 1 + dice.below(CHANGED_BYTES_MAX - 1) }, () => at + dice.below(end - at))
+      const places = new Set([at, ...others])
+      for (const place of places) bytes[place]! ^= 1 + dice.below(255)
+      const what = kind === 'marker' ? 'of a marker' : 'in all'
+      return { bytes, described: `${where} changed, and later ones: ${places.size} bytes ${what}` }
+    }
     case 'sector': {
       const start = at - (at % SECTOR_BYTES)
-      const end = Math.min(bytes.length, start + SECTOR_BYTES)
-      return { bytes: bytes.fill(0, start, end), described: `bytes ${start} to ${end - 1} of ${bytes.length} zeroed` }
+      const until = Math.min(bytes.length, start + SECTOR_BYTES)
+      return {
+        bytes: bytes.fill(0, start, until),
+        described: `bytes ${start} to ${until - 1} of ${bytes.length} zeroed`,
+      }
     }
     case 'cut': {
       if (batchAt === undefined || dice.onceIn(2)) return { bytes: bytes.subarray(0, at), described: `cut at ${where}` }

@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { type LogRecord, storedRecords } from './batches.ts'
+import { type LogRecord, recordsAnywhere, storedRecords } from './batches.ts'
 import { type Entry, type Ledger, METADATA_TOPIC } from './ledger.ts'
 
 /** What a reader received while its position moved from `from` to `to`. */
@@ -12,27 +12,51 @@ export interface Reading {
   readonly records: readonly LogRecord[]
 }
 
-/** Describes, for each log, the acknowledged records that are not in a node's files. `counts` selects among them. */
+/** An acknowledged record that was not found. */
+export interface Missing {
+  readonly topic: string
+  readonly record: LogRecord
+}
+
+/** Describes, for each log, the acknowledged records that are not in a node's segments. `counts` selects among them. */
 export function missingRecords(
-  { topics, internal }: Ledger,
+  ledger: Ledger,
   directory: string,
   counts: (topic: string, offset: number) => boolean = () => true,
 ): string[] {
-  const ofClients = Object.entries(topics).map(([topic, entries]) => {
-    const stored = storedRecords(join(directory, `${topic}-0`))
-    const due = entries.filter(({ state }) => state !== 'replaced' && state !== 'deleted')
-    return { topic, missing: due.filter((entry) => !isSame(entry, stored.get(entry.offset))) }
+  const missing = missingAmong(ledger, [directory], (topic) => [
+    ...storedRecords(join(directory, `${topic}-0`)).values(),
+  ])
+  return describeMissing(missing.filter(({ topic, record }) => counts(topic, record.offset)))
+}
+
+/** The acknowledged records that are in no intact batch in any file of these nodes. */
+export function recordsWithoutCopy(ledger: Ledger, directories: readonly string[]): Missing[] {
+  return missingAmong(ledger, directories, (topic) => directories.flatMap((each) => recordsAnywhere(each, topic)))
+}
+
+/** One text for each topic. */
+export function describeMissing(missing: readonly Missing[]): string[] {
+  return [...new Set(missing.map(({ topic }) => topic))].map((name) => {
+    const records = missing.filter(({ topic }) => topic === name).map(({ record }) => record)
+    return `${name}: ${describeOffsets(records.sort((one, other) => one.offset - other.offset))}`
   })
-  const ofBrokers = Object.entries(internal).map(([topic, records]) => {
-    const folder = join(directory, `${topic}-0`)
-    const stored = storedRecords(folder)
-    const isObsolete = topic === METADATA_TOPIC ? isInSnapshot(folder) : isReplacedIn([...stored.values()])
-    return { topic, missing: records.filter((each) => !isSame(each, stored.get(each.offset)) && !isObsolete(each)) }
+}
+
+function missingAmong(
+  { topics, internal }: Ledger,
+  directories: readonly string[],
+  foundOf: (topic: string) => readonly LogRecord[],
+): Missing[] {
+  return Object.keys({ ...topics, ...internal }).flatMap((topic) => {
+    const found = foundOf(topic)
+    const ofClients = topics[topic]?.filter(({ state }) => state !== 'replaced' && state !== 'deleted')
+    const isObsolete = topic === METADATA_TOPIC ? isInSnapshot(directories) : isReplacedIn(found)
+    const ofBrokers = (internal[topic] ?? []).filter((record) => ofClients !== undefined || !isObsolete(record))
+    return [...(ofClients ?? []), ...ofBrokers]
+      .filter((record) => !found.some((each) => isSame(record, each)))
+      .map((record) => ({ topic, record }))
   })
-  return [...ofClients, ...ofBrokers]
-    .map(({ topic, missing }) => ({ topic, missing: missing.filter(({ offset }) => counts(topic, offset)) }))
-    .filter(({ missing }) => missing.length > 0)
-    .map(({ topic, missing }) => `${topic}: ${describeOffsets(missing)}`)
 }
 
 /** Describes the first thing that a reader with `read_committed` must not have experienced, if there is one. */
@@ -64,8 +88,9 @@ function isReplacedIn(stored: readonly LogRecord[]): (record: LogRecord) => bool
   return (record) => stored.some(({ key, offset }) => key === record.key && offset > record.offset)
 }
 
-function isInSnapshot(folder: string): (record: LogRecord) => boolean {
-  const names = existsSync(folder) ? readdirSync(folder) : []
+function isInSnapshot(directories: readonly string[]): (record: LogRecord) => boolean {
+  const folders = directories.map((directory) => join(directory, `${METADATA_TOPIC}-0`))
+  const names = folders.flatMap((folder) => (existsSync(folder) ? readdirSync(folder) : []))
   const end = Math.max(0, ...names.map((name) => Number(/^(\d+)-\d+\.checkpoint$/.exec(name)?.[1] ?? 0)))
   return ({ offset }) => offset < end
 }

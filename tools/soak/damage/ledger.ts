@@ -22,7 +22,7 @@ export interface Producer {
 export interface Ledger {
   /** The records that clients wrote, in the order of their offsets. Every topic has one partition. */
   readonly topics: Record<string, Entry[]>
-  /** The records that the brokers wrote to their own logs, and that all three replicas had. */
+  /** The records that the brokers wrote, and that all three replicas had: those of their own logs, and the markers in the others. */
   readonly internal: Record<string, LogRecord[]>
   /** The last committed offset of each group. */
   readonly groups: Record<string, number>

@@ -68,8 +68,19 @@ export interface Exit {
   readonly message: string
 }
 
+/** Counts the kills by what they have interrupted. */
+export interface Interruptions {
+  starts: number
+  repairs: number
+}
+
+/** These log lines only time and count the kills. No verdict depends on them. */
+const REPAIR_LINE = /^(\S+) is (copied again|in service again)/
+
 interface Life {
   readonly world: RealWorld
+  /** The partitions that it is copying again. */
+  readonly repairs: Set<string>
   broker?: Broker
 }
 
@@ -77,6 +88,7 @@ export class Nodes {
   readonly exits: Exit[] = []
   /** Failed assertions and uncaught errors. */
   readonly crashes: string[] = []
+  readonly interruptions: Interruptions = { starts: 0, repairs: 0 }
   readonly #options: NodesOptions
   readonly #lives = new Map<number, Life>()
 
@@ -94,6 +106,10 @@ export class Nodes {
     return IDS.filter((id) => this.#lives.get(id)?.broker !== undefined)
   }
 
+  get isRepairing(): boolean {
+    return [...this.#lives.values()].some(({ repairs }) => repairs.size > 0)
+  }
+
   directoryOf(id: number): string {
     return join(this.#options.folder, String(id))
   }
@@ -102,7 +118,7 @@ export class Nodes {
   start(id: number): void {
     const { ports, isNew, onLine } = this.#options
     const world = createRealWorld({ directory: this.directoryOf(id), onHalt: (error) => this.#exit(id, life, error) })
-    const life: Life = { world }
+    const life: Life = { world, repairs: new Set() }
     this.#lives.set(id, life)
     const voters = IDS.map((each) => `${each}@${HOST}:${ports[IDS.length + each - 1]}`).join(',')
     const settings = Object.entries({ ...SETTINGS, 'node.id': id, 'controller.quorum.voters': voters })
@@ -114,7 +130,12 @@ export class Nodes {
         clusterId: CLUSTER_ID,
         isNewNode: isNew,
         settings: Object.fromEntries(settings.map(([name, value]) => [name, String(value)])),
-        onLogLine: (level, message) => onLine(`node ${id} ${level} ${message}`),
+        onLogLine: (level, message) => {
+          const [, partition = '', state] = REPAIR_LINE.exec(message) ?? []
+          if (state === 'copied again') life.repairs.add(partition)
+          else life.repairs.delete(partition)
+          onLine(`node ${id} ${level} ${message}`)
+        },
       },
     ).then(
       (broker) => {
@@ -130,6 +151,15 @@ export class Nodes {
       this.#lives.get(id)?.world.close()
       this.#lives.delete(id)
     }
+  }
+
+  /** Kills a node unless it has ended by itself, and counts what that interrupts. */
+  interrupt(id: number): void {
+    if (!this.#lives.has(id)) return
+    if (!this.ready.includes(id)) this.interruptions.starts++
+    if (this.isRepairing) this.interruptions.repairs++
+    this.#options.onLine(`node ${id} is killed`)
+    this.kill([id])
   }
 
   /** Stops the nodes together, and kills those that are not ready or take too long. Returns whether all stops were clean. */

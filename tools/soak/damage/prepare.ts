@@ -9,7 +9,7 @@ import { IDS, Nodes } from './nodes.ts'
 import { Requests } from './requests.ts'
 import { ALL_TOPICS, HEALTHY_MS, must, Workload } from './workload.ts'
 
-/** The nodes end in the order of their ids. If only one is killed, it is the one that gets the damage. */
+/** The nodes end in the order of their ids. If only one is killed, it gets the first damage. */
 export const STOPS = {
   clean: { killed: [], victims: IDS },
   'killed-first': { killed: [1], victims: [1] },
@@ -51,6 +51,10 @@ async function fillAndStop(folder: string, stop: Stop, ports: readonly number[])
     if (problems.length > 0) throw new Error(`the cluster without damage failed: ${problems.join('; ')}`)
     for (const topic of [OFFSETS_TOPIC, TRANSACTIONS_TOPIC, METADATA_TOPIC])
       ledger.internal[topic] = onAll(nodes, topic)
+    for (const [topic, entries] of Object.entries(ledger.topics))
+      ledger.internal[topic] = onAll(nodes, topic).filter(({ offset }) =>
+        entries.every((each) => each.offset !== offset),
+      )
     return ledger
   } catch (error) {
     throw new Error(`the data for "${stop}" was not prepared. The last lines:\n${lines.slice(-30).join('\n')}`, {

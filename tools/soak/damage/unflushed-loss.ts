@@ -1,16 +1,17 @@
 /**
- * The one damage after which intact replicas may lose acknowledged records: it leaves the files that a power loss of the only in-sync
- * replica would have left. With `min.insync.replicas=1`, Kafka elects that replica again, and the others truncate their logs to its end.
+ * The one damage after which intact replicas may lose acknowledged records: it leaves the files that a power loss would have left, and
+ * Kafka's guarantee does not cover that power loss. Either the node was the only in-sync replica under `min.insync.replicas=1`, or another
+ * node was killed or damaged too. Kafka may then elect it, and the others truncate their logs to its end.
  * Source: "With several replicas" in docs/reference/durability.md; KIP-966.
  */
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { decodeMetadataRecord } from '../../../src/protocol/metadata-records/table.ts'
-import { splitBatches, storedRecords } from './batches.ts'
+import { LENGTH_END, splitBatches, storedRecords } from './batches.ts'
 import type { Damage, DamageKind } from './damages.ts'
 import { METADATA_TOPIC } from './ledger.ts'
-import { TOPICS } from './workload.ts'
+import { ALL_TOPICS, TOPICS } from './workload.ts'
 
 export interface UnflushedLoss {
   readonly topic: string
@@ -21,22 +22,34 @@ export interface UnflushedLoss {
 /** A power loss changes no single bit or byte. */
 const LIKE_POWER_LOSS: readonly DamageKind[] = ['sector', 'cut', 'emptied', 'deleted']
 
-/** `directory` has the node's files before the damage. Returns undefined for any other damage. */
-export function unflushedLossOf(directory: string, node: number, damage: Damage): UnflushedLoss | undefined {
+/**
+ * `directory` has the node's files before the damage. `hasAnotherFailed` says whether another node is killed or damaged. Returns undefined
+ * for any other damage.
+ */
+export function unflushedLossOf(
+  directory: string,
+  damage: Damage,
+  hasAnotherFailed: boolean,
+): UnflushedLoss | undefined {
   const [, topic = '', segment] = /^(.*)-0\/(\d+\.log)$/.exec(damage.path) ?? []
-  if (TOPICS[topic]?.['min.insync.replicas'] !== '1' || !LIKE_POWER_LOSS.includes(damage.kind)) return undefined
-  if (readdirSync(directory).includes('.kafka_cleanshutdown')) return undefined
+  if (!ALL_TOPICS.includes(topic) || readdirSync(directory).includes('.kafka_cleanshutdown')) return undefined
   const segments = readdirSync(join(directory, `${topic}-0`)).filter((name) => name.endsWith('.log'))
   if (segment !== segments.sort().at(-1)) return undefined
-  const fromOffset = firstChangedOffset(readFileSync(join(directory, damage.path)), damage.bytes)
+  const fromOffset = firstTornOffset(readFileSync(join(directory, damage.path)), damage)
   if (fromOffset === undefined || fromOffset < recoveryPointOf(directory, topic)) return undefined
-  return lastIsrOf(directory, topic).join() === String(node) ? { topic, fromOffset } : undefined
+  const wasAlone =
+    TOPICS[topic]?.['min.insync.replicas'] === '1' && lastIsrOf(directory, topic).join() === String(damage.node)
+  return wasAlone || hasAnotherFailed ? { topic, fromOffset } : undefined
 }
 
-function firstChangedOffset(before: Buffer, after: Buffer = Buffer.alloc(0)): number | undefined {
+/** The offset of the first batch that has changed, if it looks like a torn write. */
+function firstTornOffset(before: Buffer, { kind, bytes: after = Buffer.alloc(0) }: Damage): number | undefined {
   const kept = splitBatches(after)
   const changed = splitBatches(before).find((batch, at) => kept[at]?.equals(batch) !== true)
-  return changed && Number(changed.readBigInt64BE(0))
+  if (changed === undefined) return undefined
+  const at = changed.byteOffset - before.byteOffset
+  const endsInIt = (kind === 'bytes' || kind === 'marker') && at + LENGTH_END + after.readInt32BE(at + 8) > after.length
+  return endsInIt || LIKE_POWER_LOSS.includes(kind) ? Number(changed.readBigInt64BE(0)) : undefined
 }
 
 function recoveryPointOf(directory: string, topic: string): number {
