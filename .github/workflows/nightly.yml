@@ -58,6 +58,7 @@ jobs:
           init-shell: none
       - name: Install the tools for optional tests
         run: |
+          sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
           .ci/install "$RUNNER_TEMP/tools"
           cat "$RUNNER_TEMP/tools/env" >>"$GITHUB_ENV"
       - name: Install pytest and schemathesis

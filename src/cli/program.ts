@@ -213,6 +213,11 @@ function addGrade(program: Command, done: (code: ExitCode) => void): void {
     .option('--lessons <list>', 'only these lessons, such as offsets,in-sync (default: all)', words)
     .option('--assignments <list>', 'only these assignments of the course, such as log,election; or broker', words)
     .option('--seeds <list>', "the seeds of the assignments' random stages (default: 1,2,3)", seedList)
+    .option('--allow-read <folders>', "let students' brokers read these folders too, such as that of a compiler", words)
+    .option(
+      '--no-isolation',
+      "run students' code without the system's sandbox; their brokers get your files and variables",
+    )
     .addOption(
       new Option(
         '--roster <file>',

@@ -22,7 +22,7 @@ async function problemOf(assignment: string, stage: string, text: string): Promi
 }
 
 test('a message that a solution sends itself is not taken for the verdict', async () => {
-  const text = `globalThis.process.send({})\n${read('course/log.ts').text}`
+  const text = `globalThis.process.getBuiltinModule('node:worker_threads').parentPort.postMessage({})\n${read('course/log.ts').text}`
   expect(await problemOf('log', 'search', text)).toMatch(/^(?!log\.ts)/)
 })
 

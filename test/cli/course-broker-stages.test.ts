@@ -131,7 +131,7 @@ test('samsa grade runs no project unless it is asked to', async () => {
   const { stderr } = await samsa.run('grade', 'class')
   expect(stderr).toContain('add --assignments broker')
   expect(stderr).not.toContain('Running the programs')
-  const { stdout } = await samsa.run('grade', 'class', '--assignments', 'broker')
+  const { stdout } = await samsa.run('grade', 'class', '--assignments', 'broker', '--no-isolation')
   expect(stdout.match(/exited with code 4|no such module/g)).toEqual(['exited with code 4', 'no such module'])
   expect(await samsa.run('grade', 'class', '--assignments', 'broker,log')).toMatchObject({ code: 64 })
 })

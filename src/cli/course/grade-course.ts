@@ -13,6 +13,7 @@ import { wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
 import type { GradeOptions } from '../lab/grade-options.ts'
 import { StopRequests } from '../process/stop-requests.ts'
+import { assignmentSandbox, projectIsolation } from './isolation.ts'
 import { selected } from './selection.ts'
 
 const note = (line: string) => process.stderr.write(`${printable(line)}\n`)
@@ -27,8 +28,9 @@ export async function gradeCourse(paths: readonly string[], options: GradeOption
   )
   const { length } = submissions
   let done = 0
+  const sandbox = assignmentSandbox(paths, options, note)
   note(inBoth(`Running the code of ${length} submission(s).`, `제출물 ${length}개의 코드를 실행합니다.`)[language])
-  const grading = { counted, seeds, language }
+  const grading = { counted, seeds, language, sandbox }
   const graded = await gradeAll(submissions, grading, (each) =>
     note(`[${++done}/${length}] ${each.path}: ${scoreOf(each.grades.map(gradeOf))}`),
   )
@@ -42,7 +44,8 @@ export function gradeBrokers(paths: readonly string[], options: GradeOptions): P
     throw wrongUsage(
       `the project ${PROJECT_NAME} is graded alone, and always with the same seed; grade the other assignments with a second command`,
     )
+  const isolation = projectIsolation(paths, options, note)
   // An exit kills the brokers and deletes the copies.
   void new StopRequests({}).asked.then(() => process.exit(ExitCode.interrupted))
-  return gradeProjects({ paths, language, isOneStudent: gradescope !== undefined }, note)
+  return gradeProjects({ paths, language, isOneStudent: gradescope !== undefined }, isolation, note)
 }

@@ -7,7 +7,7 @@ import type { Cluster } from '../../cluster/cluster.ts'
 import { problemText } from '../../course/checker/verdict.ts'
 import { Watchdog } from '../../course/checker/watchdog.ts'
 import { Failure } from '../../course/engine/failure.ts'
-import { Solution } from '../../course/engine/solution.ts'
+import { compile, Solution } from '../../course/engine/solution.ts'
 import { isStarted } from '../../course/folder/course-folder.ts'
 import { BROKERS, startOwnCluster } from '../../course/own-cluster.ts'
 import { inBoth, type Language } from '../../lab/bilingual.ts'
@@ -61,7 +61,10 @@ export async function upCourse(names: readonly string[], options: UpOptions): Pr
   process.prependListener('uncaughtException', fail)
   void new StopRequests(options).asked.then(() => process.exit(ExitCode.ok))
   const parts = await Promise.all(
-    used.map(async ({ assignment, source }) => ({ assignment, solution: await Solution.compile(source).catch(fail) })),
+    used.map(async ({ assignment, source }) => ({
+      assignment,
+      solution: new Solution(await compile(source).catch(fail)),
+    })),
   )
   const overdue = setTimeout(
     () => fail(inBoth('it did not get ready in time', '제한 시간 안에 시작하지 못했습니다')[language]),
@@ -73,7 +76,7 @@ export async function upCourse(names: readonly string[], options: UpOptions): Pr
     port,
     onlooker: live?.picture.onlooker,
     print: say,
-    watch: new Watchdog(language).watch,
+    watch: Watchdog.start(language).watch,
     onMistake: fail,
   }).catch(fail)
   clearTimeout(overdue)

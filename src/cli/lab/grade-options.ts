@@ -18,6 +18,10 @@ export interface GradeOptions {
   readonly assignments?: readonly string[]
   /** The seeds of the assignments' random stages. */
   readonly seeds?: readonly number[]
+  /** False with `--no-isolation`. */
+  readonly isolation?: boolean
+  /** Further folders that projects may read. */
+  readonly allowRead?: readonly string[]
   /** The path of the list of students. With it, `csv` is a gradebook. */
   readonly roster?: string
   /** Such as `lab=20`. */

@@ -59,7 +59,7 @@ async function graderFor(paths: readonly string[], options: GradeOptions): Promi
   if (options.assignments?.includes(PROJECT_NAME)) return gradeBrokers
   if ((options.assignments ?? options.seeds) !== undefined) return gradeCourse
   const { hasAttempt, hasWork, hasProject } = await kindsOfWork(paths, options.lang)
-  // A project is not isolated, so no submission may cause one to run.
+  // A project runs commands of its own choice, so no submission may cause one to run.
   if (hasProject) process.stderr.write(`${withoutProjects[options.lang]}\n`)
   if (hasWork && hasAttempt) process.stderr.write(`${onlyAttempts[options.lang]}\n`)
   return hasWork && !hasAttempt ? gradeCourse : gradeLessons

@@ -1,78 +1,47 @@
-/** The process in which a student's code runs. It answers each task with a verdict, and ends when its parent does. */
+/**
+ * The process for one student's code. It answers each task with a verdict, and ends when its parent does. The code runs in a restricted
+ * thread. This thread does what that one must not: it runs the compiler, and ends the process if the code exceeds a limit.
+ */
 
+import { createBirpc } from 'birpc'
 import { tuneEngineForRuns } from '../../campaign/engine-flags.ts'
 import type { Language } from '../../lab/bilingual.ts'
-import { recordingPage } from '../../lab/node/recording-page.ts'
+import { startRestrictedThread } from '../../real/processes/isolation/restricted-thread.ts'
 import { serveParent } from '../../real/processes/serve-parent.ts'
-import { figureOf } from '../assignments/figures.ts'
-import { assignmentNamed, trialsOf } from '../assignments/table.ts'
-import { allStagesOf, randomStage, type Stage } from '../engine/assignment.ts'
-import { Attempt, type Script } from '../engine/attempt.ts'
+import { transpile } from '../../testing/simulated/code/compile/typescript.ts'
 import { Failure } from '../engine/failure.ts'
-import { Solution } from '../engine/solution.ts'
-import { problemText, shortened, type Task, type Verdict } from './verdict.ts'
-import { Watchdog } from './watchdog.ts'
-
-/** The seed of the stages that build their situation step by step. Any other would do. */
-const CHOSEN_SEED = 1
+import { type Compiled, compile } from '../engine/solution.ts'
+import type { ThreadFunctions } from './checker-thread.ts'
+import { problemText, type Task, type Verdict } from './verdict.ts'
+import { patrol, watchedState } from './watchdog.ts'
 
 const language = process.argv[2] as Language
-const watchdog = new Watchdog(language)
+const state = watchedState(language)
 /** That of the last task. */
-let solution: Solution | undefined
-/** The sweeps that it has passed. */
-const swept = new Set<Script>()
+let compiled: Compiled | undefined
 
 tuneEngineForRuns()
+patrol(state)
+const worker = startRestrictedThread(new URL('checker-thread.js', import.meta.url), { state })
+worker.on('exit', (code) => process.exit(code))
+const thread = createBirpc<ThreadFunctions>(
+  {},
+  { timeout: -1, post: (message) => worker.postMessage(message), on: (receive) => void worker.on('message', receive) },
+)
 serveParent({ verdictOf })
 
 export type CheckerFunctions = { readonly verdictOf: typeof verdictOf }
 
 async function verdictOf(task: Task): Promise<Verdict> {
-  const assignment = assignmentNamed(task.assignment)!
-  const stage = allStagesOf(assignment).find(({ id }) => id === task.stage)!
-  const { file, text } = task.source
-  let attempt: Attempt | undefined
-  const run = (script: Script, part: Stage, seed: number): Promise<void> => {
-    watchdog.beginStage()
-    attempt = new Attempt({ assignment, solution: solution!, watch: watchdog.watch }, part, seed)
-    return script(attempt)
-  }
+  const { source } = task
   try {
-    if (solution?.source.text !== text || solution.source.file !== file) {
-      solution = await Solution.compile(task.source)
-      swept.clear()
+    if (compiled?.source.text !== source.text || compiled.source.file !== source.file) {
+      compiled = await compile(source)
+      if (task.assignment === 'consumer') compiled = { module: transpile('consumer.ts', source.text), ...compiled }
     }
-    const { scripts, sweeps } = await trialsOf(assignment)
-    for (const seed of stage === randomStage ? task.seeds : [CHOSEN_SEED]) await run(scripts[stage.id]!, stage, seed)
-    // The random stage includes every sweep, so that a wrong solution does not get its points with lucky seeds.
-    for (const part of stage === randomStage ? assignment.stages : [stage]) {
-      const sweep = sweeps[part.id]
-      if (sweep === undefined || swept.has(sweep)) continue
-      await run(sweep, part, CHOSEN_SEED)
-      swept.add(sweep)
-    }
-    return {}
   } catch (failure) {
     if (!(failure instanceof Failure)) throw failure
-    const call = failure.culprit(attempt?.calls ?? [])
-    const footage = task.wantsPage ? attempt?.footage?.() : undefined
-    // The figure comes first, because printing an index counts as reading it.
-    const figure = task.wantsPage && attempt ? figureOf(attempt, call, footage) : []
-    const problem = problemText(failure, call, language)
-    const commentary = {
-      language,
-      title: `${file}: ${stage.title[language]}`,
-      finding: problem,
-      figure,
-      causeUs: call?.atUs,
-      story: footage?.story.map(({ atUs, what }) => ({ atUs, what: what[language] })) ?? [],
-    }
-    return {
-      problem,
-      seed: attempt?.stage === randomStage ? attempt.seed : undefined,
-      printed: attempt?.printed.map(shortened) ?? [],
-      page: footage || figure.length > 0 ? recordingPage(footage?.subject, commentary) : undefined,
-    }
+    return { problem: problemText(failure, undefined, language) }
   }
+  return thread.verdictOf(task, compiled)
 }

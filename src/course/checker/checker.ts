@@ -1,16 +1,16 @@
 /**
- * Runs one student's stages in a process of its own, in a scratch directory and without this process's environment. If the
- * process dies, that stage fails, and the next gets a new one.
+ * Runs one student's stages in a process of its own, without this process's environment, and with no files but a scratch
+ * directory and samsa's code. If the process dies, that stage fails, and the next gets a new one.
  */
 
 import type { ChildProcess } from 'node:child_process'
-import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { realpathSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { inBoth, type Language } from '../../lab/bilingual.ts'
 import { exitOf } from '../../real/processes/exit.ts'
+import type { Sandbox } from '../../real/processes/isolation/sandbox.ts'
 import { RemoteProcess } from '../../real/processes/remote-process.ts'
+import { TemporaryFolder } from '../../real/processes/temporary-folder.ts'
 import { messageOf } from '../../world/message-of.ts'
 import type { CheckerFunctions } from './checker-process.ts'
 import { shortened, type Task, type Verdict } from './verdict.ts'
@@ -23,11 +23,14 @@ const STDERR_LENGTH_MAX = 16_384
 
 export class Checker {
   readonly #language: Language
-  readonly #scratch = realpathSync.native(mkdtempSync(join(tmpdir(), 'samsa-course-')))
+  readonly #sandbox: Sandbox | undefined
+  readonly #scratch = new TemporaryFolder('samsa-course-')
   #running: { readonly remote: RemoteProcess<CheckerFunctions>; readonly closed: Promise<unknown> } | undefined
   #stderr = ''
 
-  constructor(language: Language) {
+  /** Without a sandbox, only Node's permission model protects the files, and the network is open. */
+  constructor(language: Language, sandbox?: Sandbox) {
+    this.#sandbox = sandbox
     this.#language = language
   }
 
@@ -51,7 +54,7 @@ export class Checker {
 
   async close(): Promise<void> {
     await this.#stop()
-    rmSync(this.#scratch, { recursive: true, force: true, maxRetries: 10 })
+    this.#scratch.remove()
   }
 
   /** Resolves when its last words have been read. */
@@ -62,13 +65,16 @@ export class Checker {
   }
 
   #start() {
+    const cwd = realpathSync.native(this.#scratch.path)
+    const execArgv = [`--max-old-space-size=${MEMORY_MIB_MAX / 2}`]
     const remote = new RemoteProcess<CheckerFunctions>('the checker', PROGRAM, {
       args: [this.#language],
       // Ctrl-C must also end code that never returns.
       detached: false,
-      cwd: this.#scratch,
+      cwd,
       env: { KAFKAJS_NO_PARTITIONER_WARNING: '1' },
-      execArgv: [`--max-old-space-size=${MEMORY_MIB_MAX / 2}`],
+      execArgv,
+      ...this.#sandbox?.forkOptions({ readable: [], writable: [cwd] }, execArgv),
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     })
     this.#stderr = ''

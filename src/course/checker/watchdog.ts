@@ -1,6 +1,6 @@
 /**
- * Ends this process if a student's code hangs or takes too much memory. A thread does that, because the code blocks the main
- * one. Its limits are in CPU time, so a busy machine gives the same verdict. Code that blocks is known by using none.
+ * Ends this process if a student's code hangs or takes too much memory. Another thread does that, because the code blocks its
+ * own. Its limits are in CPU time, so a busy machine gives the same verdict. Code that blocks is known by using none.
  */
 
 import { writeSync } from 'node:fs'
@@ -25,19 +25,34 @@ const CALLS = 0
 const STAGES = 1
 const NAME_LENGTH = 2
 
-interface Watched {
+/** What the thread of the code shares with the one that watches it. */
+export interface Watched {
   readonly counters: Int32Array
   readonly name: Uint8Array
   readonly language: Language
 }
 
-export class Watchdog {
-  readonly #counters = new Int32Array(new SharedArrayBuffer(12))
-  readonly #name = Buffer.from(new SharedArrayBuffer(NAME_BYTES_MAX))
+export function watchedState(language: Language): Watched {
+  const counters = new Int32Array(new SharedArrayBuffer(12))
+  return { counters, name: new Uint8Array(new SharedArrayBuffer(NAME_BYTES_MAX)), language }
+}
 
-  constructor(language: Language) {
-    const watched: Watched = { counters: this.#counters, name: this.#name, language }
+/** The side of the thread that runs the code. */
+export class Watchdog {
+  readonly #counters: Int32Array
+  readonly #name: Buffer
+
+  /** Another thread must `patrol` the state. */
+  constructor({ counters, name }: Watched) {
+    this.#counters = counters
+    this.#name = Buffer.from(name.buffer)
+  }
+
+  /** Starts a thread that watches this one. */
+  static start(language: Language): Watchdog {
+    const watched = watchedState(language)
     new Worker(new URL(import.meta.url), { workerData: { watched }, execArgv: [] }).unref()
+    return new Watchdog(watched)
   }
 
   /** See `Caller.watch`. */
@@ -53,7 +68,7 @@ export class Watchdog {
   }
 }
 
-function patrol({ counters, name, language }: Watched): void {
+export function patrol({ counters, name, language }: Watched): void {
   const callTime = stopwatchOf(counters, CALLS)
   const stageTime = stopwatchOf(counters, STAGES)
   setInterval(() => {

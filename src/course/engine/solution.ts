@@ -10,6 +10,7 @@ import { format } from 'node:util'
 import { compileFunction } from 'node:vm'
 import { type TransformFailure, transform } from 'esbuild'
 import { inBoth } from '../../lab/bilingual.ts'
+import type { Transpiled } from '../../testing/simulated/code/compile/typescript.ts'
 import { type Call, Failure } from './failure.ts'
 
 export interface Source {
@@ -25,30 +26,42 @@ export interface Scope {
   print(line: string): void
 }
 
+/** Plain data, so that a thread that cannot run the compiler can receive it. */
+export interface Compiled {
+  readonly source: Source
+  /** As CommonJS. */
+  readonly code: string
+  readonly map: string
+  /** For a solution that the simulator loads as an application. */
+  readonly module?: Transpiled
+}
+
+/** @throws {Failure} for a syntax error */
+export async function compile(source: Source): Promise<Compiled> {
+  try {
+    const options = { loader: 'ts', format: 'cjs', target: 'node20', sourcemap: true } as const
+    const { code, map } = await transform(source.text, options)
+    return { source, code, map }
+  } catch (error) {
+    const { location, text } = (error as TransformFailure).errors?.[0] ?? {}
+    if (!location) throw error
+    const place = `${source.file}:${location.line}`
+    throw new Failure(inBoth(`${place} has a syntax error: ${text}`, `${place}에 문법 오류가 있습니다: ${text}`))
+  }
+}
+
 export class Solution {
   readonly source: Source
+  readonly module: Compiled['module']
   readonly #code: string
   readonly #map: SourceMap
   #run: ReturnType<typeof compileFunction> | undefined
 
-  private constructor(source: Source, code: string, map: string) {
+  constructor({ source, code, map, module }: Compiled) {
     this.source = source
+    this.module = module
     this.#code = code
     this.#map = new SourceMap(JSON.parse(map))
-  }
-
-  /** @throws {Failure} for a syntax error */
-  static async compile(source: Source): Promise<Solution> {
-    try {
-      const options = { loader: 'ts', format: 'cjs', target: 'node20', sourcemap: true } as const
-      const { code, map } = await transform(source.text, options)
-      return new Solution(source, code, map)
-    } catch (error) {
-      const { location, text } = (error as TransformFailure).errors?.[0] ?? {}
-      if (!location) throw error
-      const place = `${source.file}:${location.line}`
-      throw new Failure(inBoth(`${place} has a syntax error: ${text}`, `${place}에 문법 오류가 있습니다: ${text}`))
-    }
   }
 
   /** Returns the exports. `real` has the globals that are not replaced. @throws whatever the file throws */

@@ -2,6 +2,7 @@
 
 import { availableParallelism } from 'node:os'
 import type { Language } from '../../lab/bilingual.ts'
+import type { Sandbox } from '../../real/processes/isolation/sandbox.ts'
 import { Checker } from '../checker/checker.ts'
 import type { Assignment, Stage } from '../engine/assignment.ts'
 import { notStarted } from '../folder/course-folder.ts'
@@ -11,6 +12,7 @@ export interface Grading {
   readonly counted: readonly Assignment[]
   readonly seeds: readonly number[]
   readonly language: Language
+  readonly sandbox?: Sandbox | undefined
 }
 
 export interface StageGrade {
@@ -52,7 +54,7 @@ export function emptyGrades({ counted, language }: Grading): readonly StageGrade
 }
 
 async function gradeOne(submission: Submission, grading: Grading): Promise<Graded> {
-  const checker = new Checker(grading.language)
+  const checker = new Checker(grading.language, grading.sandbox)
   const grades = [...emptyGrades(grading)]
   try {
     for (const [index, { assignment, stage }] of grades.entries()) {

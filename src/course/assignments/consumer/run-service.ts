@@ -2,6 +2,7 @@
 
 import { writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
+import { resolve } from 'node:path'
 import { inspect } from 'node:util'
 import { nodeHost } from '../../../campaign/node-host.ts'
 import { type Bilingual, inBoth } from '../../../lab/bilingual.ts'
@@ -85,8 +86,10 @@ async function open(solution: Solution): Promise<Application> {
     `import { simulationOf } from ${JSON.stringify(new URL('simulation.js', import.meta.url))}
 export default simulationOf(JSON.parse(process.env.${SETUP}), () => import('./${file}'))`,
   )
-  applications.set(solution, await Application.open(ENTRY))
-  return applications.get(solution)!
+  const application = await Application.open(ENTRY)
+  if (solution.module !== undefined) application.code.files.transpiled.set(resolve(file), solution.module)
+  applications.set(solution, application)
+  return application
 }
 
 /** The service runs in the events of the simulation, so it is stuck if those stop. */

@@ -1,4 +1,4 @@
-/** Grades submitted projects, one at a time. Every stage runs, whatever the earlier ones gave. The programs are not isolated. */
+/** Grades submitted projects, one at a time. Every stage runs, whatever the earlier ones gave. */
 
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
@@ -10,10 +10,9 @@ import { TemporaryFolder } from '../../../real/processes/temporary-folder.ts'
 import { InvalidFolder, notStarted } from '../../folder/course-folder.ts'
 import { reportLayout } from '../../grade/course-report.ts'
 import type { Stage } from '../checks/stage.ts'
-import { runStage } from '../run-stage.ts'
 import { STAGE_POINTS, stages } from '../stages/table.ts'
-import { build } from './build.ts'
 import { PROJECT_FILE, PROJECT_NAME, type Project, projectIn } from './project-file.ts'
+import { type Isolation, ProjectRunner } from './project-runner.ts'
 import { type Search, type SubmittedProject, submittedProjects } from './submitted-projects.ts'
 
 const notOneProject = inBoth(
@@ -21,9 +20,10 @@ const notOneProject = inBoth(
   `Gradescope 제출물에는 ${PROJECT_FILE} 파일이 있는 폴더가 정확히 하나 있어야 합니다.`,
 )
 
-/** @throws {InvalidPaths} */
+/** Without `isolation`, the programs run with this process's rights and environment. @throws {InvalidPaths} */
 export async function gradeProjects(
   search: Omit<Search, 'scratch'>,
+  isolation: Isolation | undefined,
   note: (line: string) => void,
 ): Promise<GradeReport> {
   const { language } = search
@@ -32,16 +32,14 @@ export async function gradeProjects(
   const { projects, ungraded } = await submittedProjects({ scratch: scratch.path, ...search })
   const { length } = projects
   note(
-    inBoth(
-      `Running the programs of ${length} submission(s), with your rights.`,
-      `제출물 ${length}개의 프로그램을 현재 사용자의 권한으로 실행합니다.`,
-    )[language],
+    inBoth(`Running the programs of ${length} submission(s).`, `제출물 ${length}개의 프로그램을 실행합니다.`)[language],
   )
   const graded: (SubmittedProject & { readonly digest: string; readonly grades: readonly Grade[] })[] = []
   for (const project of projects) {
     // A build adds files.
     const digest = digestOf(project.copy)
-    const grades = await gradesOf(project, language)
+    const runner = new ProjectRunner(project.copy, language, isolation)
+    const grades = await gradesOf(project, runner, language).finally(() => runner.close())
     graded.push({ ...project, digest, grades })
     note(`[${graded.length}/${length}] ${project.path}: ${scoreOf(grades)}`)
   }
@@ -91,7 +89,11 @@ function failuresOf(grades: readonly Grade[]): readonly string[] {
 }
 
 /** A project that cannot be built gets no grades, because the grader's machine may lack its tools. */
-async function gradesOf({ copy }: SubmittedProject, language: Language): Promise<readonly Grade[]> {
+async function gradesOf(
+  { copy }: SubmittedProject,
+  runner: ProjectRunner,
+  language: Language,
+): Promise<readonly Grade[]> {
   const notRun = (problem: string): readonly Grade[] => stages.map((stage) => gradeOf(stage, undefined, problem))
   let project: Project | undefined
   try {
@@ -101,11 +103,11 @@ async function gradesOf({ copy }: SubmittedProject, language: Language): Promise
     return notRun(error.message)
   }
   if (project === undefined) return notRun(notStarted[language])
-  const problem = project.build === undefined ? undefined : await build(project.build, copy, language)
+  const problem = project.build === undefined ? undefined : await runner.build(project.build)
   if (problem !== undefined) return notRun(problem)
   const grades: Grade[] = []
   for (const stage of stages) {
-    const { failure } = await runStage(stage, { argv: project.run, cwd: copy }, language)
+    const failure = await runner.runStage(stage, project.run)
     if (failure?.isUnstarted && grades.length === 0) return notRun(failure.problem)
     grades.push(failure === undefined ? gradeOf(stage, STAGE_POINTS, '') : gradeOf(stage, 0, failure.problem))
   }

@@ -41,6 +41,8 @@ export interface SourceFile extends Partial<Transpiled> {
 }
 
 export class SourceFiles {
+  /** By path, the files that were transpiled elsewhere, because this thread cannot run esbuild. */
+  readonly transpiled = new Map<string, Transpiled>()
   readonly #isDebugged: boolean
   readonly #resolver = new Resolver()
   readonly #enums = new ConstEnumFinder(this.#resolver)
@@ -127,7 +129,8 @@ export class SourceFiles {
     const config = isPackageFile(path) ? undefined : this.#resolver.configOf(dirname(path))
     const project =
       config && isTyped && cached(this.#projects, config.path, () => new TypeScriptProject(config, this.#enums))
-    const transpiled = project ? project.transpile(path, source) : transpile(path, source, config)
+    const transpiled =
+      this.transpiled.get(path) ?? (project ? project.transpile(path, source) : transpile(path, source, config))
     const file = this.#compileJavaScript(path, transpiled, isModule ? 'node' : dialectOf(config))
     if (typeof file === 'object') return file
     throw compileError(path, [{ line: 1, text: file }])

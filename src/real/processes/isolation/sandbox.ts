@@ -1,0 +1,88 @@
+/**
+ * Runs a Node program of this package, and all that it starts, in the system's sandbox: bubblewrap on Linux, `sandbox-exec` on macOS.
+ * It sees the system's programs, this package's code and the folders of its `View`, and has no network except loopback.
+ * Its memory and its disk space are not limited.
+ */
+
+import { type ForkOptions, spawnSync } from 'node:child_process'
+import { existsSync, realpathSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { homedir, tmpdir } from 'node:os'
+import { basename, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { bubblewrap } from './bubblewrap.ts'
+import { seatbelt } from './seatbelt.ts'
+import { installationOf, programPath } from './toolchains.ts'
+import type { Confinement, View } from './view.ts'
+
+/**
+ * - `private`: it has a loopback of its own, and reaches no server outside.
+ * - `local`: it reaches some servers of this machine, and no other machine.
+ */
+export type Network = 'private' | 'local'
+
+export interface Sandbox {
+  /** The system's program. */
+  readonly name: string
+  readonly network: Network
+  /** The options that make `fork` start Node inside. The caller must pass a clean environment, which the sandbox can read. */
+  forkOptions(view: View, execArgv?: readonly string[]): Required<Pick<ForkOptions, 'execPath' | 'execArgv'>>
+}
+
+export interface NoSandbox {
+  /** The system's program, and why it does not work. Undefined if the system has none. */
+  readonly failure: { readonly name: string; readonly message: string | undefined } | undefined
+}
+
+const PACKAGE = fileURLToPath(new URL('../../../../', import.meta.url))
+const CONFINEMENTS: Partial<Record<NodeJS.Platform, Confinement & Pick<Sandbox, 'network'>>> = {
+  linux: { network: 'private', ...bubblewrap },
+  darwin: { network: 'local', ...seatbelt },
+}
+
+/** It is only for a program whose files are protected in another way. Unix sockets stay within reach. */
+const UNSHARE: Confinement = {
+  name: 'unshare',
+  argumentsFor: () => ['--user', '--map-root-user', '--net'],
+}
+
+/** Tries the sandbox, because a container or a security policy may forbid it. `hidden` paths are in none of its views. */
+export function findSandbox(hidden: readonly string[]): Sandbox | NoSandbox {
+  const confinement = CONFINEMENTS[process.platform]
+  return confinement === undefined ? { failure: undefined } : tried(confinement, confinement.network, hidden)
+}
+
+/** A sandbox that closes only the network. Unlike bubblewrap, its program is part of every Linux. */
+export function findNetworkSandbox(): Sandbox | NoSandbox {
+  return process.platform === 'linux' ? tried(UNSHARE, 'local', []) : { failure: undefined }
+}
+
+/** What a program of this package loads. The tests of a checkout, which have the course's solutions, are not among it. */
+export function codePaths(): readonly string[] {
+  const searched = createRequire(join(PACKAGE, 'package.json')).resolve.paths('any')!
+  const packages = searched.filter((path) => basename(path) === 'node_modules')
+  return realPaths([join(PACKAGE, 'dist'), join(PACKAGE, 'package.json'), ...packages])
+}
+
+function tried(confinement: Confinement, network: Network, hidden: readonly string[]): Sandbox | NoSandbox {
+  const { name } = confinement
+  const execPath = programPath(name)
+  if (execPath === undefined) return { failure: { name, message: undefined } }
+  const forkOptions: Sandbox['forkOptions'] = ({ readable, writable }, execArgv = []) => {
+    const paths = {
+      readable: [...codePaths(), ...installationOf(process.execPath), ...readable.filter(existsSync)],
+      writable,
+      hidden: realPaths([...hidden, '.', homedir(), tmpdir(), PACKAGE]),
+    }
+    return { execPath, execArgv: [...confinement.argumentsFor(paths), process.execPath, ...execArgv] }
+  }
+  const { execArgv } = forkOptions({ readable: [], writable: [] }, ['--eval', '0'])
+  const { status, stderr, error } = spawnSync(execPath, execArgv, { cwd: '/', env: {}, encoding: 'utf8' })
+  if (status === 0) return { name, network, forkOptions }
+  return { failure: { name, message: error?.message ?? String(stderr).trim().split('\n')[0]! } }
+}
+
+function realPaths(paths: readonly string[]): readonly string[] {
+  // A pipe such as /dev/fd/63 exists, but has no real path.
+  return paths.flatMap((path) => (existsSync(path) && !path.startsWith('/dev/') ? realpathSync(path) : []))
+}
