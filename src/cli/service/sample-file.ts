@@ -86,7 +86,8 @@ function fedLine(line: SampleLine, encoding: SampleEncoding, url = ''): Sample['
     ids: line.ids,
     recordFor(number, entity = number, ids = new Map()) {
       const n = hasOwnNumber ? number : entity
-      const filled = filledIn(line, n, Date.now(), { entity, ids })
+      const nowMs = Date.now()
+      const filled = filledIn(line, n, nowMs, { entity, ids })
       const { json, record } = filled
       const { key, value } = encodedParts(line, filled, encoding)
       const keyText = Buffer.from(record.key ?? '').toString()
@@ -94,6 +95,7 @@ function fedLine(line: SampleLine, encoding: SampleEncoding, url = ''): Sample['
       return {
         name: isUnique ? keyText : String(n),
         json,
+        nowMs: /\{now(Ms)?\}/.test(line.template) ? nowMs : undefined,
         key,
         value,
         headers: record.headers ?? [],

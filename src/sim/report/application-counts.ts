@@ -2,7 +2,7 @@
 
 import { counted, grouped } from '../../render/figures.ts'
 import { printable } from '../../render/printable.ts'
-import { stillUnjudged, type Unjudged } from '../../verdicts/judge/unjudged.ts'
+import { stillUnjudged, type Unjudged, withEssentials } from '../../verdicts/judge/unjudged.ts'
 import { scopeLines } from '../../verdicts/report/verdict-words.ts'
 import {
   type ApplicationCount,
@@ -55,7 +55,8 @@ export function unjudgedOf(report: Pick<ChaosReport, 'coverage' | 'search' | 'on
     const reason = `the site "${site}" appears only after some faults, so it has no cells`
     return { name: place, reason, remedy: 'add an input that reaches it' }
   })
-  return stillUnjudged([...(report.search?.scope.unjudged ?? []), ...ofRuns, ...late], {})
+  const { unjudged = [], comparedNames } = report.search?.scope ?? {}
+  return withEssentials(stillUnjudged([...unjudged, ...ofRuns, ...late], {}), comparedNames)
 }
 
 /**

@@ -57,7 +57,7 @@ export function compare(expectation: Expectation, outcome: Outcome, unread: read
 }
 
 function judgePlaces(expectation: Expectation, outcome: Outcome): readonly Judgement[] {
-  const { places, varying, options, hadOneProcess } = expectation
+  const { places, varying, options, hadOneProcess, inputTimes } = expectation
   const actual = new Map(outcome.places.map((place) => [labelOf(place), place]))
   return [...new Set([...places.keys(), ...actual.keys()])].flatMap((label) => {
     const usual = places.get(label)
@@ -66,7 +66,7 @@ function judgePlaces(expectation: Expectation, outcome: Outcome): readonly Judge
     if (varying.has(label) || isLeftOut(place, options)) return []
     const expected = usual ?? learnPlace(place, [{ items: [], before: [] }], expectation).expected
     assert(expected !== undefined, 'a place that no healthy run has is expected to be empty')
-    return judgePlace(place, expected, expectation, { lastSerial: outcome.lastSerial, hadOneProcess })
+    return judgePlace(place, expected, expectation, { lastSerial: outcome.lastSerial, hadOneProcess, inputTimes })
   })
 }
 

@@ -1,12 +1,13 @@
 /** The inputs that the service has not been given as in the healthy runs, or need not have processed, and what follows from that. */
 
-import { type Item, labelOf, type Outcome, type Place } from '../outcome/outcome.ts'
+import { type Item, isStream, labelOf, type Outcome, type Place } from '../outcome/outcome.ts'
 import { isDeadLetters, isLeftOut } from './compare-options.ts'
 import { isAbout } from './counters.ts'
 import type { Difference, Judgement } from './difference.ts'
 import type { Expectation } from './expectation.ts'
 import { keyOf } from './fields/groups.ts'
-import { namesDeadLetters, saysRefused } from './telling-names.ts'
+import { filledByFault } from './place-differences.ts'
+import { namesDeadLetters, saysRefused, saysUnfinished } from './telling-names.ts'
 
 /** Stands for the inputs if their names are random. */
 const SOME_INPUT = ''
@@ -29,18 +30,17 @@ export function parksInputs(place: Pick<Place, 'kind' | 'name'>, expectation: Ex
 }
 
 /**
- * After an outage, a service may park its inputs in a topic that no other fault has made it use, so its name is enough. Returns the
- * expectation in which such topics are dead letters, and a warning for each.
+ * After an outage, a service may park its inputs in a topic that no other fault has made it use. Returns the expectation in which topics
+ * with such a name are dead letters. They are unjudged until the user confirms that.
  */
 export function withParkingTopics(expectation: Expectation, places: readonly Place[]) {
   const { options } = expectation
   const isNew = (place: Place) => place.items.length > 0 && isUnused(place, expectation) && !isLeftOut(place, options)
-  const names = places.flatMap((place) =>
-    place.kind === 'topic' && namesDeadLetters(place) && isNew(place) ? place.name : [],
-  )
+  const topics = places.filter((place) => place.kind === 'topic' && namesDeadLetters(place) && isNew(place))
+  const names = topics.map(({ name }) => name)
   return {
     expectation: { ...expectation, options: { ...options, deadLetters: [...(options.deadLetters ?? []), ...names] } },
-    warnings: names.map((name) => `an outage has sent inputs to the topic ${name}, which by its name has dead letters`),
+    unjudged: topics.flatMap(({ kind, name }) => filledByFault({ kind, name }).unjudged ?? []),
   }
 }
 
@@ -53,6 +53,8 @@ export class Excuses {
   readonly repeated: ReadonlySet<string>
   /** Whether some of the missing inputs have not been sent. */
   readonly hasUnsent: boolean
+  /** The missing inputs that are only parked. The service has seen them, so it may have done wrong things with them. */
+  readonly #parked: ReadonlySet<string> = new Set()
   /** The parked inputs that have a row of a finished input. */
   readonly #halfDone: ReadonlySet<string>
   /** Whether all that is excused is inputs that have not been sent. */
@@ -83,11 +85,12 @@ export class Excuses {
       refused.length === 0 ? [] : places.flatMap((place) => (isLeftOut(place, options) ? [] : place.items))
     const effective = new Set(mentionedIn(effects.filter((item) => ![...item.values()].some(saysRefused))))
     const unsent = expected.flatMap(([name, { length }]) => ((given.get(name) ?? 0) < length ? name : []))
-    this.missing = new Set([
+    const withheld = new Set([
       ...unsent,
       ...[...names.counts(refused).keys()].filter((name) => !effective.has(name) && !expectation.refused.has(name)),
-      ...parked,
     ])
+    this.missing = new Set([...withheld, ...parked])
+    this.#parked = new Set([...parked].filter((name) => !withheld.has(name)))
     this.repeated = new Set(expected.flatMap(([name, { length }]) => ((given.get(name) ?? 0) > length ? name : [])))
     this.hasUnsent = unsent.length > 0
     this.#isOnlyUnsent = unsent.length === this.missing.size && this.repeated.size === 0
@@ -100,13 +103,36 @@ export class Excuses {
       inputs.length === 0 ? names.size > 0 : inputs.some((name) => names.has(name))
     const isExcused = (kind !== 'doubled' && concerns(this.missing)) || (kind !== 'lost' && concerns(this.repeated))
     if (!isExcused) return { differences: [difference] }
+    const excuses = inputs.filter((name) => this.missing.has(name) || this.repeated.has(name))
+    const isOnlyParked =
+      excuses.length > 0 && excuses.every((name) => this.#parked.has(name) && !this.repeated.has(name))
+    if (isOnlyParked && kind !== 'lost') return this.#judgeParked(difference)
     if (place.kind === 'table' && (inputs.length === 0 || kind === 'lost') && concerns(this.#halfDone))
-      return { unjudged: [{ name: place.name, reason: HALF_DONE, remedy: 'write all its rows in one transaction' }] }
+      return halfDone(place)
     if (inputs.length > 0) return {}
     const fields = [...changes.keys()].filter((field) => !this.#lacksTheirShare(difference, field))
     const open = kind === 'changed' ? fields.map((field) => `${place.name}.${field}`) : [place.name]
     const why = this.#isOnlyUnsent ? UNSENT : { reason: UNKNOWN_SHARE }
     return { unjudged: open.map((name) => ({ name, ...why })) }
+  }
+
+  /** A parked input may lack effects. An item that it has must be right, unless only a later change of that item is missing. */
+  #judgeParked(difference: Difference): Partial<Judgement> {
+    const { kind, place, inputs, item, changes, targets } = difference
+    // The row that an id points at is missing.
+    if (targets !== undefined) return {}
+    const { fields, before = [] } = this.#expectation.places.get(labelOf(place)) ?? {}
+    if (fields !== undefined && before.some((row) => keyOf(row, fields) === keyOf(item, fields))) return {}
+    if (kind !== 'changed') return { differences: [difference] }
+    const names = [...changes!.keys()]
+    if (names.some((field) => saysRefused(item.get(field) ?? ''))) return { differences: [difference] }
+    // The other events of an entity have changed the item too.
+    if (inputs.flatMap((name) => this.#expectation.inputs.get(name) ?? []).length > 1) {
+      const open = names.filter((field) => !this.#lacksTheirShare(difference, field))
+      return { unjudged: open.map((field) => ({ name: `${place.name}.${field}`, reason: UNKNOWN_SHARE })) }
+    }
+    const isUnfinished = !isStream(place) && names.every((field) => saysUnfinished(item.get(field)))
+    return isUnfinished ? halfDone(place) : { differences: [difference] }
   }
 
   /** Whether a total lacks just what the missing inputs would have added: equal shares, or one of their fields. */
@@ -123,6 +149,10 @@ export class Excuses {
       return shares > 0 && (isWhole || amounts.some((amount) => isAbout(amount, Math.abs(lack))))
     })
   }
+}
+
+function halfDone({ name }: Difference['place']): Partial<Judgement> {
+  return { unjudged: [{ name, reason: HALF_DONE, remedy: 'write all its rows in one transaction' }] }
 }
 
 function withUsualRows(places: readonly Place[], expectation: Expectation): readonly string[] {

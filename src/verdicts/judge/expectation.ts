@@ -5,9 +5,10 @@ import { assert } from '../../world/assert.ts'
 import { groupBy } from '../../world/maps.ts'
 import { InputNames } from '../outcome/input-names.ts'
 import { type HealthyRun, type Item, labelOf, type Outcome, type Place } from '../outcome/outcome.ts'
+import { InputTimes } from '../outcome/times.ts'
 import { type CompareOptions, isDeadLetters, isLeftOut } from './compare-options.ts'
 import { together } from './difference.ts'
-import { type ExpectedPlace, type LearnedPlace, type Learning, learnPlace } from './expected-place.ts'
+import { changedNames, type ExpectedPlace, type LearnedPlace, type Learning, learnPlace } from './expected-place.ts'
 import { lanesOf } from './order.ts'
 import { type Reference, referencesOf } from './references.ts'
 import { stillUnjudged, type Unjudged } from './unjudged.ts'
@@ -38,6 +39,8 @@ export interface Expectation extends Learning {
 export interface ComparedScope {
   /** The places that the inputs change, as in `the table db.orders (8)`. */
   readonly compared: readonly string[]
+  /** The same places, or their totals, as `ignore` names them. Absent in the shards of earlier versions. */
+  readonly comparedNames?: readonly string[]
   /** Fields as `db.orders.created_at`, and whole places with the reason. */
   readonly masked: readonly string[]
   /** The inputs that no compared item mentions, if others are mentioned. */
@@ -59,9 +62,12 @@ export function expectationOf(runs: readonly HealthyRun[], options: CompareOptio
     problems: [problem],
     scope,
   } = expectation
-  if (problem !== undefined)
-    return `${problem.clause}; if that is no bug, add '${problem.place.name}' to \`ignore\` in \`compare\``
-  return scope.compared.length === 0 ? nothingToCompare(scope.masked) : expectation
+  if (problem === undefined) return scope.compared.length === 0 ? nothingToCompare(scope.masked) : expectation
+  const advice =
+    scope.compared.length === 0
+      ? 'replace `compare` with a check of your own, because nothing else can be compared'
+      : `add '${problem.place.name}' to \`ignore\` in \`compare\``
+  return `${problem.clause}; if that is no bug, ${advice}`
 }
 
 /** There is at least one serial run, and the serial runs come first. */
@@ -73,7 +79,8 @@ export function learnFrom(runs: readonly HealthyRun[], options: CompareOptions):
   const isStable = new Set(outcomes.map(({ inputs }) => [...drawn.counts(inputs)].sort().join())).size === 1
   const names = isStable ? drawn : new InputNames([])
   const lastSerial = Math.max(...outcomes.map((outcome) => outcome.lastSerial))
-  const learning = { options, names, lastSerial, lanes: lanesOf(first, names) }
+  const inputTimes = new InputTimes(first.inputTexts ?? first.inputs.flatMap((input) => [...input.values()]))
+  const learning = { options, names, inputTimes, lastSerial, lanes: lanesOf(first, names) }
   const learned = learnPlaces(runs, learning)
   const places = learned.flatMap(({ expected }) => expected ?? [])
   const inputs = groupBy(isStable ? first.inputs : [], (input) => names.nameOf(input))
@@ -114,6 +121,7 @@ function scopeOf(learned: readonly LearnedPlace[], inputs: readonly string[], op
   const { warnings, unjudged } = together(learned)
   return {
     compared: changed.map((place) => `${labelOf(place)} (${sizeOf(place)})`),
+    comparedNames: changed.flatMap(changedNames),
     masked: [
       ...learned.flatMap((each) => each.masked ?? []),
       ...(options.ignore ?? []).map((entry) => `${entry}, as \`ignore\` says`),

@@ -4,7 +4,8 @@ import { counted } from '../../render/figures.ts'
 import { assert } from '../../world/assert.ts'
 import { groupBy } from '../../world/maps.ts'
 import type { InputNames } from '../outcome/input-names.ts'
-import { type HealthyRun, type Item, isStream, labelOf, type Place, showValue } from '../outcome/outcome.ts'
+import { type HealthyRun, type Item, isIdField, isStream, labelOf, type Place, showValue } from '../outcome/outcome.ts'
+import type { InputTimes } from '../outcome/times.ts'
 import { type CompareOptions, isIgnoredField, mayRepeatIn } from './compare-options.ts'
 import { type Counter, stepOf } from './counters.ts'
 import { type Judgement, together } from './difference.ts'
@@ -13,6 +14,7 @@ import { type LooseField, masksOf } from './fields/masks.ts'
 import { type Fields, uuidView } from './fields/views.ts'
 import { type Lanes, type Sequences, sequencesOf } from './order.ts'
 import { bookkeepingOf, namesMonitoring } from './telling-names.ts'
+import { doubted } from './unjudged.ts'
 
 export interface ExpectedPlace extends Pick<Place, 'kind' | 'name'> {
   readonly fields: Fields
@@ -53,6 +55,7 @@ export interface SeenPlace extends Pick<HealthyRun, 'variation'> {
 export interface Learning {
   readonly options: CompareOptions
   readonly names: InputNames
+  readonly inputTimes: InputTimes
   readonly lanes: Lanes
   readonly lastSerial: number
 }
@@ -105,6 +108,19 @@ export function learnPlace(place: Omit<Place, 'items'>, all: readonly SeenPlace[
       ...(hasBackground ? [`the items of ${label} that mention no input`] : []),
     ],
   }
+}
+
+/** What the inputs change in this place, as `ignore` names it. If they only change totals, those are its fields. */
+export function changedNames(place: ExpectedPlace): readonly string[] {
+  const groups = [...place.groups.values()]
+  if (isStream(place) || groups.some(({ inputs }) => inputs.length > 0)) return [place.name]
+  const isChanged = (field: string, value: string) => !place.before.some((item) => item.get(field) === value)
+  const totals = groups
+    .flatMap(({ item }) => [...item])
+    .filter(([field, value]) => place.fields.get(field)?.kind === 'value' && isChanged(field, value))
+    // The key of a row that the first input has inserted is no effect by itself.
+    .filter(([field, value]) => place.before.length > 0 || (!isIdField(field) && !Number.isNaN(Number(value))))
+  return totals.length === 0 ? [place.name] : [...new Set(totals.map(([field]) => `${place.name}.${field}`))]
 }
 
 function isEven(runs: readonly (readonly Item[])[]): boolean {
@@ -167,7 +183,7 @@ function judgeBackground(
 export function unsteadyPlace(place: Pick<Place, 'kind' | 'name'>): Partial<Judgement> {
   const reason = 'it gets items that mention no input, and their number varies without any fault'
   return namesMonitoring(place)
-    ? { warnings: [`nothing is expected of ${labelOf(place)}, because ${reason}`] }
+    ? doubted(place.name, reason)
     : { unjudged: [{ name: place.name, reason, remedy: 'put {n} into a field of the sample that reaches them' }] }
 }
 
@@ -188,7 +204,5 @@ export function judgeLoose(
   const [first, second] = new Set(values.flat())
   const cause = followsOrder ? 'depends on the order or the batches of the inputs' : 'varies without any fault'
   const clause = `${cause} (${showValue(first)}, ${showValue(second)})`
-  return mayVary(field)
-    ? { warnings: [`${name} ${clause}, so any value is accepted`] }
-    : { unjudged: [{ name, reason: `it ${clause}` }] }
+  return mayVary(field) ? doubted(name, `it ${clause}`) : { unjudged: [{ name, reason: `it ${clause}` }] }
 }

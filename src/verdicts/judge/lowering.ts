@@ -1,9 +1,11 @@
-/** Decides whether a field that differs from the healthy runs is an ordinary trace of a fault. That makes it a warning. */
+/** Decides whether a field that differs from the healthy runs may be an ordinary trace of a fault. It is then unjudged, and no finding. */
 
-import { UUID, withoutTimes } from '../outcome/input-names.ts'
+import { UUID } from '../outcome/input-names.ts'
 import { type Place, showValue } from '../outcome/outcome.ts'
+import { DAY_MS, type InputTimes, withoutTimes } from '../outcome/times.ts'
 import type { Judgement } from './difference.ts'
 import { type Bookkeeping, bookkeepingOf, namesCursor } from './telling-names.ts'
+import { doubted } from './unjudged.ts'
 
 export interface Change {
   readonly place: Pick<Place, 'kind' | 'name'>
@@ -19,6 +21,7 @@ export interface Leeway {
   readonly lastSerial: number
   /** Whether one process has done all healthy work, so that a field that names it has not varied. */
   readonly hadOneProcess: boolean
+  readonly inputTimes?: InputTimes
 }
 
 /** As in `worker-4711`. The number of an input is none. */
@@ -26,7 +29,6 @@ const PROCESS_ID = new RegExp(`${UUID.source}|(?<=[a-z][-_@:#])(?!\\d{7}\\b)(?=[
 const NUMBERED_WORD = /(?<![a-z\d])(?!\d{7}\b)[a-z]*\d[a-z\d]*/gi
 const BINARY = /[^\P{Cc}\s]/u
 const DATE = /\d{4}-\d\d-\d\d|day_(\d+)/
-const DAY_MS = 86_400_000
 
 /** The values must fit the name too: an `owner` that is gone or a `version` that has fallen is a finding. */
 const fits: Readonly<Record<Bookkeeping, (change: Change) => boolean>> = {
@@ -39,33 +41,33 @@ const fits: Readonly<Record<Bookkeeping, (change: Change) => boolean>> = {
 }
 
 /** Returns undefined if the change is a finding. */
-export function lowered(change: Change, { lastSerial, hadOneProcess }: Leeway): Partial<Judgement> | undefined {
-  const { place, field, actual, expected, isShared } = change
+export function lowered(change: Change, leeway: Leeway): Partial<Judgement> | undefined {
+  const { place, field, actual, expected } = change
   const name = `${place.name}.${field}`
-  const warnings = [changeClause(change)]
-  const reason = 'it differs after a fault, and only its name says that it is no total'
-  const doubted = (mayBeTotal: boolean) => ({ warnings, unjudged: mayBeTotal ? [{ name, reason }] : [] })
-  const kind = bookkeepingOf(field).find((each) => fits[each](change))
-  if (kind !== undefined)
-    return doubted(Number(expected) > 1 && (kind === 'measure' || (isShared && kind !== 'process')))
+  const doubt = (why: string) => doubted(name, `it ${differsClause(change)}, and ${why}`)
   // A sequence has gaps after a rollback.
-  if (namesCursor(field) && Number(actual) > Number(expected) && Number(actual) <= lastSerial)
-    return doubted(lastSerial === Infinity)
-  if (expected === undefined && field.startsWith('headers.')) return { warnings }
-  if (!hadOneProcess) return undefined
-  if (isNextDay(change) || isAlike(change, /\d\d:\d\d/g)) return { warnings }
+  const isCursor = namesCursor(field) && Number(actual) > Number(expected) && Number(actual) <= leeway.lastSerial
+  if (isCursor || bookkeepingOf(field).some((kind) => fits[kind](change)))
+    return doubt('only its name suggests that this is harmless')
+  if (expected === undefined && field.startsWith('headers.')) return doubt('a new header may be harmless')
+  if (!leeway.hadOneProcess) return undefined
+  if (isNextDay(change) || isAlike(change, /\d\d:\d\d/g))
+    return leeway.inputTimes?.isIn(expected ?? '') ? undefined : { warnings: [changeClause(change)] }
   if ([actual, expected].every((value) => BINARY.test(value ?? '')))
     return {
       unjudged: [{ name, reason: 'its bytes differ after a fault, and may hold a time', remedy: 'use the registry' }],
     }
-  const ofProcess = 'it has another id after a fault, which may be that of a new process'
-  return isAlike(change, PROCESS_ID) ? { warnings, unjudged: [{ name, reason: ofProcess }] } : undefined
+  return isAlike(change, PROCESS_ID) ? doubt('that may be the id of a new process') : undefined
 }
 
 /** `db.mails.attempts is 2 instead of 1`. */
-export function changeClause({ place, field, actual, expected }: Change): string {
+export function changeClause(change: Change): string {
+  return `${change.place.name}.${change.field} ${differsClause(change)}`
+}
+
+function differsClause({ actual, expected }: Change): string {
   const shown = (value: string | undefined) => (isTime(value) ? 'a time' : showValue(value))
-  return `${place.name}.${field} is ${shown(actual)} instead of ${shown(expected)} after a fault`
+  return `is ${shown(actual)} instead of ${shown(expected)} after a fault`
 }
 
 function isRecorded({ actual, expected = '' }: Change): boolean {

@@ -12,15 +12,32 @@ import { type Group, groupsOf, keyOf, withoutBackground } from './fields/groups.
 import { type Fields, valueView } from './fields/views.ts'
 import { type Change, changeClause, type Leeway, lowered } from './lowering.ts'
 import { judgeOrder } from './order.ts'
-import { bookkeepingOf, mayRecordFaults, namesHarmlessRoute } from './telling-names.ts'
+import {
+  bookkeepingOf,
+  mayRecordFaults,
+  namesDeadLetters,
+  namesDetour,
+  namesFailures,
+  namesHarmlessRoute,
+} from './telling-names.ts'
+import { doubted } from './unjudged.ts'
 
 /** The original of an item is looked for among this many of its input's groups. */
 const CANDIDATES_MAX = 32
 
 export function judgePlace(place: Place, expected: ExpectedPlace, expectation: Expectation, leeway: Leeway): Judgement {
   if (expected.groups.size === 0 && place.items.length > 0 && mayRecordFaults(place))
-    return together([{ warnings: [`only a fault fills ${labelOf(place)}, which is otherwise empty`] }])
+    return together([filledByFault(place)])
   return new PlaceComparison(place, expected, expectation, leeway).judge()
+}
+
+/** For a place that is empty without faults, and whose name suggests that it records them. */
+export function filledByFault(place: Omit<Place, 'items'>): Partial<Judgement> {
+  if (place.isConsumed === true && namesDetour(place.name, true))
+    return { warnings: [`only a fault fills ${labelOf(place)}, which is judged by what the service makes of it`] }
+  const isParking = place.kind === 'topic' ? namesFailures(place) : place.kind === 'table' && namesDeadLetters(place)
+  const reason = 'only a fault fills it, and only its name suggests that this is harmless'
+  return doubted(place.name, reason, isParking ? 'deadLetters' : 'ignore')
 }
 
 class PlaceComparison {
@@ -32,7 +49,7 @@ class PlaceComparison {
   readonly #fields: Fields
   /** The items that stand for each expected group, by its key. An item is in at most one list, and the lists only grow. */
   readonly #matched = new Map<string, Item[]>()
-  /** The key of the expected group for each key that only differs from it by a warning. */
+  /** The key of the expected group for each key that differs from it without a finding. */
   readonly #originals = new Map<string, string>()
   readonly #parts: Partial<Judgement>[] = []
 
@@ -102,7 +119,7 @@ class PlaceComparison {
     }
   }
 
-  /** Notes the warnings and returns true if the group differs from that original only by those. */
+  /** Returns true if no difference from that original is a finding, and then notes them. */
   #accept(group: Group, original: string): boolean {
     const parts = []
     for (const change of this.#changes(group, original)) {
@@ -176,12 +193,15 @@ class PlaceComparison {
   }
 }
 
-/** The difference itself, or a warning if it is a repeated request that seems to change nothing. */
+/** The difference itself, or an unjudged route if it is a repeated request whose name suggests that it changes nothing. */
 export function byRoute(difference: Difference): Partial<Judgement> {
   const { kind, place, count, expectedCount } = difference
   assert(kind !== 'lost' || count < expectedCount, 'a lost item occurs less often than is due')
   assert(kind !== 'doubled' || count > expectedCount, 'a doubled item occurs more often than is due')
   return kind === 'doubled' && namesHarmlessRoute(place)
-    ? { warnings: [`${place.name} gets ${count} requests instead of ${expectedCount} after a fault`] }
+    ? doubted(
+        place.name,
+        `it gets ${count} requests instead of ${expectedCount} after a fault, and only its name suggests that this is harmless`,
+      )
     : { differences: [difference] }
 }

@@ -1,6 +1,6 @@
 /**
- * Every guess that the judge makes from a name. A name may lower a difference to a warning, but never hides it. Only whole words
- * match, so `entries` are no `tries`.
+ * Every guess that the judge makes from a name. A name is no evidence: it can make a difference unjudged, but never a pass. Only
+ * whole words match, so `entries` are no `tries`.
  */
 
 import type { Place } from '../outcome/outcome.ts'
@@ -36,6 +36,8 @@ const OF_FAILURES = / (errors?|exceptions?|failed|failures?|rejected|invalid|dea
 const OF_MONITORING = / (heartbeats?|health|healthz|ping|metrics|telemetry|traces|logs) /
 const OF_READS = / (search|query|lookup|find|get|quote|validate|check|calculate|estimate|score|predict|introspect) $/
 const REFUSED_STATE = /^ (failed|error|rejected|refused|cancell?ed|aborted) $/
+const UNFINISHED_STATE =
+  /^ (new|open|created|placed|received|accepted|queued|pending|waiting|started|processing|in progress|false) $/
 
 export function bookkeepingOf(field: string): readonly Bookkeeping[] {
   const words = field.split('.').map(wordsOf).join('.')
@@ -82,6 +84,11 @@ export function namesHarmlessRoute(place: Named): boolean {
 /** Whether the value is a state such as `FAILED`. */
 export function saysRefused(value: string): boolean {
   return REFUSED_STATE.test(wordsOf(value))
+}
+
+/** Whether the value is empty, or a state such as `PENDING`. */
+export function saysUnfinished(value = ''): boolean {
+  return UNFINISHED_STATE.test(wordsOf(value)) || wordsOf(value).trim() === ''
 }
 
 /** Without the name of its database or host. */

@@ -1,5 +1,7 @@
 /** Each effect that samsa sees is compared, left out by the user, or unjudged. A result with anything unjudged is incomplete. */
 
+import { groupBy } from '../../world/maps.ts'
+
 export interface Unjudged {
   /** A place, a field or a dependency, as `ignore` names it: `db.stock.units`. */
   readonly name: string
@@ -7,6 +9,27 @@ export interface Unjudged {
   readonly reason: string
   /** What would get it judged, other than a check: `switch TLS off`. */
   readonly remedy?: string
+  /** Set if it looks like an ordinary trace of a fault: the option with which the user says that it is one. */
+  readonly acceptedBy?: 'ignore' | 'deadLetters'
+  /** Set if nothing would be compared without it, so that leaving it out is no remedy. */
+  readonly isEssential?: true
+}
+
+/** A difference that a name or its form makes plausible. That is no evidence, so only the user can accept it. */
+export function doubted(name: string, reason: string, acceptedBy: Unjudged['acceptedBy'] = 'ignore') {
+  return { unjudged: [{ name, reason, acceptedBy }] }
+}
+
+/** Whether these entries of `ignore` would leave none of the compared effects. */
+export function leavesNothing(entries: readonly string[], compared: readonly string[]): boolean {
+  return compared.length > 0 && compared.every((name) => entries.some((entry) => covers(entry, name)))
+}
+
+/** Marks the items that the comparison cannot do without, if the user were to leave out all of them. */
+export function withEssentials(all: readonly Unjudged[], compared: readonly string[] = []): readonly Unjudged[] {
+  const names = all.map(({ name }) => name)
+  if (!leavesNothing(names, compared)) return all
+  return all.map((each) => (compared.some((name) => covers(each.name, name)) ? { ...each, isEssential: true } : each))
 }
 
 /** Drops repeats, and what the user has left out or covers with a check. */
@@ -16,7 +39,9 @@ export function stillUnjudged(
 ): readonly Unjudged[] {
   const entries = [...ignore, ...checked]
   const open = all.filter(({ name }) => !entries.some((entry) => covers(entry, name)))
-  return [...new Map(open.map((each) => [`${each.name} ${each.reason}`, each])).values()]
+  // A doubted field has other values in each run, and one example is enough.
+  const keyOf = ({ name, reason, acceptedBy }: Unjudged) => `${name} ${acceptedBy ?? reason}`
+  return [...groupBy(open, keyOf).values()].map(([first]) => first!)
 }
 
 /** An entry covers what is inside it, and may leave out the database or the service. */

@@ -2,12 +2,10 @@
 
 import { getOrInsert, groupBy } from '../../world/maps.ts'
 import { type Item, isIdField } from './outcome.ts'
+import { withoutTimes } from './times.ts'
 
-/** A time of day, or a time since 1970 in seconds or a smaller unit. Faults delay work, so only days are compared. */
-const TIME = /(?<!\d)(\d\d?:\d\d:\d\d(\.\d+)?|1[78]\d{8}(\d{3}){0,3}(\.\d+)?|20\d\d[01]\d[0-3]\dT?[012]\d{3,8})(?!\d)/g
 /** The number that replaces `{n}` in a sample. */
 const NUMBER = /(?<!\d)\d{7}(?!\d)/g
-const DAY_S = 86_400
 const NAME_LENGTH_MAX = 80
 
 export const UUID = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/gi
@@ -67,10 +65,4 @@ export class InputNames {
     const numbers = [...input.values()].flatMap((value) => value.match(NUMBER) ?? [])
     return this.#fields.some((field) => input.has(field)) ? [this.nameOf(input), ...ids, ...numbers] : []
   }
-}
-
-/** The text with `<time>` for each time. A time since 1970 keeps its nearest day, because a simulation begins at midnight. */
-export function withoutTimes(text: string): string {
-  const dayOf = (time: string) => (/^1\d{9}/.test(time) ? ` day_${Math.round(Number(time.slice(0, 10)) / DAY_S)}` : '')
-  return text.replace(TIME, (time) => `<time${dayOf(time)}>`)
 }

@@ -13,12 +13,16 @@ export interface Place {
   readonly items: readonly Item[]
   /** The columns that a sequence fills. */
   readonly serials?: readonly string[]
+  /** Whether the service reads this topic itself. */
+  readonly isConsumed?: boolean
 }
 
 export interface Outcome {
   readonly places: readonly Place[]
   /** What the service was given, with one item each time that it was. */
   readonly inputs: readonly Item[]
+  /** The texts of the inputs, if their items have only their names. */
+  readonly inputTexts?: readonly string[]
   /** For each input, its topic and key as one text. Inputs of one lane arrive in order. Undefined without a key. */
   readonly lanes?: readonly (string | undefined)[]
   /** Set if one input was written twice on purpose, or followed a record that cannot be decoded. */

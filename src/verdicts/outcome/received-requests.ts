@@ -5,9 +5,9 @@ import { getOrInsert } from '../../world/maps.ts'
 import type { Unjudged } from '../judge/unjudged.ts'
 import { graphqlFailureOf, graphqlOperationOf } from '../sites/graphql.ts'
 import { isRead, routeOf } from '../sites/routes.ts'
-import { withoutTimes } from './input-names.ts'
 import { type Item, itemOf, type Place, splitAt } from './outcome.ts'
 import { textOf } from './records.ts'
+import { withoutTimes } from './times.ts'
 
 export interface ReceivedRequest {
   readonly method: string

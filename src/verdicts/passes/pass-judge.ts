@@ -10,6 +10,7 @@ import { isDeadLetters, isLeftOut, type JudgeOptions } from '../judge/compare-op
 import { type Difference, type Judgement, mayBeUnread, together } from '../judge/difference.ts'
 import { parksInputs } from '../judge/excuses.ts'
 import type { Expectation } from '../judge/expectation.ts'
+import { filledByFault } from '../judge/place-differences.ts'
 import { mayRecordFaults, namesFailures } from '../judge/telling-names.ts'
 import { stillUnjudged, type Unjudged } from '../judge/unjudged.ts'
 import type { NonEmpty } from '../outcome/non-empty.ts'
@@ -79,6 +80,12 @@ export class PassJudge {
   get compared(): readonly Named[] {
     const own = [...(this.#own.expectation?.places.values() ?? [])].filter(({ groups }) => groups.size > 0)
     return [...new Map([...own, ...this.withTotals].map((place) => [labelOf(place), place])).values()]
+  }
+
+  /** The same places, or their totals, as `ignore` names them. */
+  get comparedNames(): readonly string[] {
+    const own = this.#own.expectation?.scope.comparedNames ?? []
+    return [...own, ...[...this.#shared.values()].flatMap((shared) => shared.comparedNames)]
   }
 
   get masked(): readonly string[] {
@@ -260,6 +267,7 @@ export class PassJudge {
   #weigh(difference: Difference): Partial<Judgement> {
     const { kind, place } = difference
     if (mayBeUnread(difference, this.unread)) return { unjudged: this.unread }
+    if (kind === 'added' && this.parks(place)) return filledByFault(place)
     const isLeftToCheck =
       this.#options.hasCheck && place.kind === 'host' && (kind === 'doubled' || kind === 'reordered')
     const reason = 'its requests differ after a fault, which only the check can judge'
@@ -283,7 +291,5 @@ export class PassJudge {
 
 /** Another client of a shared database may have written it. */
 function newlyShared(place: Named): Partial<Judgement> {
-  return mayRecordFaults(place)
-    ? { warnings: [`only a fault fills ${labelOf(place)}`] }
-    : { unjudged: [{ name: place.name, reason: UNFORESEEN }] }
+  return mayRecordFaults(place) ? filledByFault(place) : { unjudged: [{ name: place.name, reason: UNFORESEEN }] }
 }

@@ -4,6 +4,7 @@ import { groupBy } from '../../world/maps.ts'
 import type { Difference } from '../judge/difference.ts'
 import { type NonEmpty, nonEmptyGroups } from '../outcome/non-empty.ts'
 import { type Item, labelOf, type Outcome, OWNER, type Place } from '../outcome/outcome.ts'
+import { pinned, unpinned } from '../outcome/times.ts'
 
 export interface PassInput {
   readonly name: string
@@ -21,6 +22,10 @@ export interface PassInput {
   readonly ids?: ReadonlyMap<number, number>
   /** Its topic and key. Inputs of one lane arrive in order. */
   readonly lane?: string
+  /** Its line of the sample, filled in. */
+  readonly json?: string
+  /** The time that this line has in place of `{now}`, if it has any. */
+  readonly nowMs?: number
   /** Set if it was written twice on purpose, or followed a record that cannot be decoded. */
   odd?: 'twice' | 'undecodable'
   /** Why nothing is expected of it: it is in the dead letters, its request was refused, or a failure has been reported since. */
@@ -51,7 +56,9 @@ export function fixedNameOf(input: PassInput): string {
 }
 
 export function outcomeOf(inputs: readonly PassInput[], effects: readonly Effect[]): Outcome {
-  const fix = renumbering(numbersOf(inputs))
+  const renumber = renumbering(numbersOf(inputs))
+  const moments = inputs.flatMap(({ nowMs }) => nowMs ?? [])
+  const fix = moments.length === 0 ? renumber : (text: string) => renumber(pinned(text, moments))
   const itemOf = ({ item, inputs: owners }: Effect): Item => {
     const names = new Set(owners.filter(({ pass }) => pass === inputs[0]?.pass).map(fixedNameOf))
     const fixed = new Map([[OWNER, [...names].sort().join(' ')], ...renumbered(item, fix)])
@@ -63,6 +70,7 @@ export function outcomeOf(inputs: readonly PassInput[], effects: readonly Effect
   return {
     places: [...byPlace(effects).values()].map((all) => ({ ...all[0].place, items: all.map(itemOf) })),
     inputs: inputs.map(inputItem),
+    inputTexts: inputs.map(({ json = '' }) => fix(json)),
     lanes: inputs.map(({ lane }) => lane),
     oddInput: inputs.find(({ odd }) => odd !== undefined)?.odd,
     parked: inputs.filter(({ fate }) => fate === 'parked').map(fixedNameOf),
@@ -73,7 +81,9 @@ export function outcomeOf(inputs: readonly PassInput[], effects: readonly Effect
 
 /** Returns a function that gives a difference the real names and numbers of this pass. */
 export function restoring(inputs: readonly PassInput[]): (difference: Difference) => Difference {
-  const restore = renumbering(numbersOf(inputs).map(([real, fixed]) => [fixed, real]))
+  const renumber = renumbering(numbersOf(inputs).map(([real, fixed]) => [fixed, real]))
+  const nowMs = inputs.find((input) => input.nowMs !== undefined)?.nowMs
+  const restore = nowMs === undefined ? renumber : (text: string) => unpinned(renumber(text), nowMs)
   const named = groupBy(inputs, fixedNameOf)
   return ({ item, changes, overtaken, ...rest }) => ({
     ...rest,

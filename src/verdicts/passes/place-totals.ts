@@ -103,6 +103,14 @@ export class PlaceTotals {
     return this.#totals.length > 0 || groups.some(([first]) => first.inputs.length > 0)
   }
 
+  /** What is compared, as `ignore` names it. */
+  get comparedNames(): readonly string[] {
+    const { name } = this.place
+    const totals = this.#totals.filter(({ step }) => step !== 0)
+    if (totals.length === 0) return this.isCompared ? [name] : []
+    return totals.map(({ field }) => (field === undefined ? name : `${name}.${field}`))
+  }
+
   /** Later passes add to this state. */
   rebase({ effects, passes }: Snapshot, isFirst = false): void {
     if (isFirst || this.#base !== undefined) this.#base = { groups: this.#groupsOf(effects), passCount: passes.length }

@@ -4,6 +4,7 @@ import { counted } from '../../render/figures.ts'
 import { assert } from '../../world/assert.ts'
 import type { Judgement } from '../judge/difference.ts'
 import { namesMonitoring } from '../judge/telling-names.ts'
+import { doubted } from '../judge/unjudged.ts'
 import { isNonEmpty, lastOf, nonEmptyGroups } from '../outcome/non-empty.ts'
 import { labelOf, nounOf } from '../outcome/outcome.ts'
 import type { Effect, PassInput } from './pass.ts'
@@ -42,7 +43,5 @@ export function unevennessIn(
 /** A cache or a sampler can cause that too, so the rest of the service is still tested. */
 export function judgeUnevenRoute({ place, clause }: Unevenness): Partial<Judgement> {
   const reason = `without any fault, ${clause}`
-  return namesMonitoring(place)
-    ? { warnings: [`nothing is expected of ${labelOf(place)}, because ${reason}`] }
-    : { unjudged: [{ name: place.name, reason }] }
+  return namesMonitoring(place) ? doubted(place.name, reason) : { unjudged: [{ name: place.name, reason }] }
 }

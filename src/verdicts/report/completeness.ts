@@ -3,6 +3,7 @@
 import { abridged, counted, grouped } from '../../render/figures.ts'
 import type { JunitCase } from '../../render/junit.ts'
 import { printable } from '../../render/printable.ts'
+import { groupBy } from '../../world/maps.ts'
 import type { Unjudged } from '../judge/unjudged.ts'
 import type { SiteTable } from '../sites/site-table.ts'
 import { inState } from './table-report.ts'
@@ -31,8 +32,20 @@ export function shortfallOf(table: SiteTable, unjudged: readonly Unjudged[]): st
 export const inCompare: Spelling = (option, ...names) =>
   `compare: { ${option}: [${names.map((name) => `'${name.replace(/['\\]/g, '\\$&')}'`).join(', ')}] }`
 
-/** One line for each item, with its reason and with what would get it judged. */
+/** One line for each item, with its reason and with what would get it judged, and one that accepts all that may be harmless. */
 export function unjudgedLines(unjudged: readonly Unjudged[], spell: Spelling): readonly string[] {
+  return [...itemLines(unjudged, spell), ...acceptingLines(unjudged, spell)]
+}
+
+function acceptingLines(unjudged: readonly Unjudged[], spell: Spelling): readonly string[] {
+  const doubted = unjudged.filter(({ acceptedBy, isEssential }) => acceptedBy !== undefined && !isEssential)
+  const entries = [...groupBy(doubted, ({ acceptedBy }) => acceptedBy!)].map(([option, all]) =>
+    spell(option, ...all.map(({ name }) => name)),
+  )
+  return entries.length === 0 ? [] : [printable(`To accept what you find harmless, add: ${entries.join(' and ')}`)]
+}
+
+function itemLines(unjudged: readonly Unjudged[], spell: Spelling): readonly string[] {
   const more = unjudged.length - UNJUDGED_SHOWN_MAX
   return [
     ...unjudged.slice(0, UNJUDGED_SHOWN_MAX).map((item) => `UNJUDGED: ${described(item, spell)}`),
@@ -41,22 +54,24 @@ export function unjudgedLines(unjudged: readonly Unjudged[], spell: Spelling): r
 }
 
 /**
- * The unjudged items and the lines of the warnings, in at most `linesMax` lines, which is at least 2. The last line of each sort
- * counts what is left out.
+ * The unjudged items and the lines of the warnings, in at most `linesMax` lines, which is at least 3. The last line of each sort
+ * counts what is left out. The line that accepts items always names all of them.
  */
 export function remarkLines(
   { unjudged, warnings }: { readonly unjudged: readonly Unjudged[]; readonly warnings: readonly string[] },
   spell: Spelling,
   linesMax: number,
 ): readonly string[] {
-  const room = Math.min(unjudged.length, linesMax - Math.min(warnings.length, linesMax >> 1))
-  const ofUnjudged = [...unjudgedLines(unjudged.slice(0, room), spell)]
-  const ofWarnings = warnings.slice(0, linesMax - room)
+  const accepting = acceptingLines(unjudged, spell)
+  const lines = linesMax - accepting.length
+  const room = Math.min(unjudged.length, lines - Math.min(warnings.length, lines >> 1))
+  const ofUnjudged = [...itemLines(unjudged.slice(0, room), spell)]
+  const ofWarnings = warnings.slice(0, lines - room)
   const names = unjudged.slice(room).map(({ name }) => printable(name))
   const more = warnings.length - ofWarnings.length
   if (names.length > 0) ofUnjudged.push(`${ofUnjudged.pop()} Also unjudged: ${abridged(names, 5)}; see --verbose.`)
   if (more > 0) ofWarnings.push(`${ofWarnings.pop()} --verbose shows ${counted(more, 'more warning')}.`)
-  return [...ofWarnings, ...ofUnjudged]
+  return [...ofWarnings, ...ofUnjudged, ...accepting]
 }
 
 /** The test case of an incomplete result that the user allows. */
@@ -72,9 +87,8 @@ export function unjudgedCases(unjudged: readonly Unjudged[], spell: Spelling): r
   }))
 }
 
-function described({ name, reason, remedy }: Unjudged, spell: Spelling): string {
+function described({ name, reason, remedy, acceptedBy, isEssential }: Unjudged, spell: Spelling): string {
   const how = remedy ?? `write a check and add ${spell('checked', name)}`
-  return printable(
-    `${name}, because ${reason}. To get it judged, ${how}. To leave it out, add ${spell('ignore', name)}.`,
-  )
+  const otherwise = isEssential ? '' : ` To leave it out, add ${spell(acceptedBy ?? 'ignore', name)}.`
+  return printable(`${name}, because ${reason}. To get it judged, ${how}.${otherwise}`)
 }

@@ -4,8 +4,9 @@ import { abridged, counted } from '../../render/figures.ts'
 import { orderEntry } from '../judge/compare-options.ts'
 import type { Difference } from '../judge/difference.ts'
 import type { ComparedScope } from '../judge/expectation.ts'
-import { withoutTimes } from '../outcome/input-names.ts'
+import { covers, leavesNothing } from '../judge/unjudged.ts'
 import { labelOf, nounOf, showItem, showValue } from '../outcome/outcome.ts'
+import { withoutTimes } from '../outcome/times.ts'
 import { inCompare } from './completeness.ts'
 
 /** Each finding's check as results name it, and its heading, from the worst to the mildest. */
@@ -87,20 +88,28 @@ export function inShort({
   return `${field}${input === undefined ? '' : ` of ${input}`} is ${what}`
 }
 
-/** What to do if the first difference is no bug. It never suggests to ignore a whole place, which would hide every later loss there. */
+/**
+ * What to do if the first difference is no bug. It never suggests to ignore a whole place, which would hide every later loss there,
+ * or all of the `compared` effects.
+ */
 export function adviceFor(
-  { kind, place, changes }: Difference,
   differences: readonly Difference[],
+  compared: readonly string[],
   spell = inCompare,
 ): string | undefined {
-  const isParking = (other: Difference) =>
-    other.kind === 'added' && other.place.name !== place.name && ['topic', 'table'].includes(other.place.kind)
+  const { kind, place, changes } = differences[0]!
+  // Dead letters are empty without faults.
+  const isParking = ({ kind, place: other }: Difference) =>
+    kind === 'added' &&
+    other.name !== place.name &&
+    ['topic', 'table'].includes(other.kind) &&
+    !compared.some((name) => covers(other.name, name))
   const parked = kind === 'lost' ? differences.find(isParking)?.place.name : undefined
   if (parked !== undefined) return `if ${parked} is for dead letters, write ${spell('deadLetters', parked)}`
   if (kind === 'reordered') return `if the order does not matter, write ${spell('ignore', orderEntry(place))}`
-  if (changes === undefined) return undefined
-  const fields = [...changes.keys()].slice(0, 3).map((field) => `${place.name}.${field}`)
-  return `if the value does not matter, write ${spell('ignore', ...fields)}`
+  const fields = [...(changes?.keys() ?? [])].map((field) => `${place.name}.${field}`)
+  if (fields.length === 0 || leavesNothing(fields, compared)) return undefined
+  return `if the value does not matter, write ${spell('ignore', ...fields.slice(0, 3))}`
 }
 
 /** What the comparison covers, one sentence per line. */

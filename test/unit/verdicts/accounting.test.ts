@@ -36,8 +36,10 @@ function judgeOf(healthy: (order: readonly string[], run: number) => Places, all
   }
 }
 
-test('no name hides a changed value', () => {
-  const word = fc.constantFrom(...'attempts error id ms by at total entries outbox retry trace last'.split(' '))
+test('no name lets a changed value pass', () => {
+  const word = fc.constantFrom(
+    ...'attempts error id ms by at total batch hour failed version entries outbox retry trace last'.split(' '),
+  )
   const name = fc.array(word, { minLength: 1, maxLength: 2 }).map((words) => words.join('_'))
   const values = fc.uniqueArray(fc.constantFrom(null, 0, 1, 7, 'a-1', 'a-2', true, '2026-01-01T10:00:00'), {
     minLength: 2,
@@ -51,16 +53,16 @@ test('no name hides a changed value', () => {
       const places = (value: unknown) => ({ [prefix + place]: ids.map((key) => ({ key, [field]: value })) })
       const judge = judgeOf(() => places(usual))
       expect(judge(places(usual))).toEqual([])
-      expect(judge(places(other))).not.toEqual([])
+      expect(judge(places(other))[0]).toMatch(/^(changed|unjudged)/)
     },
   )
   fc.assert(property)
 })
 
-test('a count of attempts may rise with a warning, but a version may not fall', () => {
+test('a count of attempts that rises is unjudged, and a version that falls is wrong', () => {
   const rows = (attempts: number, version: number) => ({ 'db.mails': ids.map((id) => ({ id, attempts, version })) })
   const judge = judgeOf(() => rows(1, 3))
-  expect(judge(rows(2, 3))).toEqual(['db.mails.attempts is 2 instead of 1 after a fault'])
+  expect(judge(rows(2, 3))).toEqual(['unjudged db.mails.attempts'])
   expect(judge(rows(2, 2))).toEqual(['changed', 'changed', 'changed'])
 })
 
@@ -88,7 +90,7 @@ test('any serial order may give out the values of a counter, and may decide the 
 test('a total may lack the share of an input in a table of dead letters, and is otherwise unjudged', () => {
   const judge = judgeOf(() => ({ 'db.sums': [{ euros: 30 }] }))
   const [right, other] = [20, 27].map((euros) => judge({ 'db.sums': [{ euros }], 'db.dead_letters': [{ id: 'o-2' }] }))
-  expect(right).toEqual([expect.stringContaining('only a fault fills the table db.dead_letters')])
+  expect(right).toEqual(['unjudged db.dead_letters'])
   expect(other).toContain('unjudged db.sums.euros')
 })
 

@@ -2,7 +2,10 @@ import { describe, expect, test } from 'vitest'
 import type { CompareOptions } from '../../../src/verdicts/judge/compare-options.ts'
 import { compare } from '../../../src/verdicts/judge/differences.ts'
 import { expectationOf } from '../../../src/verdicts/judge/expectation.ts'
+import { withEssentials } from '../../../src/verdicts/judge/unjudged.ts'
 import { itemOf, type Outcome, type Place, splitAt } from '../../../src/verdicts/outcome/outcome.ts'
+import { PassJudge } from '../../../src/verdicts/passes/pass-judge.ts'
+import { inCompare, remarkLines, unjudgedLines } from '../../../src/verdicts/report/completeness.ts'
 import { adviceFor, describeDifferences } from '../../../src/verdicts/report/verdict-words.ts'
 
 const ids = ['o-1', 'o-2', 'o-3']
@@ -42,7 +45,8 @@ function judge(...args: Parameters<typeof learned>) {
     compare(expectation, outcomeOf(places, rest)).differences
   const kinds = (...given: Parameters<typeof differences>) =>
     differences(...given).map(({ kind, inputs }) => `${kind} ${inputs}`.trim())
-  return { kinds, differences, scope: expectation.scope }
+  const unjudged = (places: readonly Place[]) => compare(expectation, outcomeOf(places)).unjudged
+  return { kinds, differences, unjudged, scope: expectation.scope }
 }
 
 describe('a run that ends differently', () => {
@@ -63,11 +67,14 @@ describe('a run that ends differently', () => {
     expect(judge(healthy).kinds([topic(rowsOf(['o-1', 'o-1', 'o-3']))])).toEqual(['lost o-2'])
   })
 
-  test('has a wrong total explained, with the entry that ignores it', () => {
+  test('has a wrong total explained, with the entry that ignores it unless nothing else is compared', () => {
     const stock = (items: number) => [place('table', 'db.stock')([{ items }])]
-    const found = judge(() => stock(97)).differences(stock(96))
+    const alone = judge(() => stock(97))
+    const found = alone.differences(stock(96))
     expect(describeDifferences(found)).toContain('in the table db.stock, items is 96 instead of 97')
-    expect(adviceFor(found[0]!, found)).toContain("ignore: ['db.stock.items']")
+    expect(adviceFor(found, alone.scope.comparedNames!)).toBeUndefined()
+    const { scope } = judge(() => [...stock(97), topic(rowsOf(ids))])
+    expect(adviceFor(found, scope.comparedNames!)).toContain("ignore: ['db.stock.items']")
   })
 
   test('may not fill a column or a topic that healthy runs leave empty, except a topic for retries', () => {
@@ -156,6 +163,28 @@ describe('an input', () => {
     expect(kinds([charges({ order: 'o-2' }), place('topic', 'dlt')(rowsOf(['o-2']))])).toEqual(['doubled o-2'])
   })
 
+  test('that is parked may lack a change of its row, but may not have a wrong row or record', () => {
+    const places = (second: object, ...records: object[]) => [
+      table(rowsOf(ids, (id) => ({ state: 'paid', euros: 10, ...(id === 'o-2' && second) }))),
+      topic([...rowsOf(ids), ...records]),
+    ]
+    const { kinds, unjudged } = judge(() => places({}), { deadLetters: ['dlt'] })
+    const parked = (...args: Parameters<typeof places>) => [...places(...args), place('topic', 'dlt')(rowsOf(['o-2']))]
+    expect(kinds(parked({ state: 'failed' }))).toEqual(['changed o-2'])
+    expect(kinds(parked({ euros: 0 }))).toEqual(['changed o-2'])
+    expect(kinds(parked({}, { order: 'o-2', state: 'void' }))).toEqual(['changed o-2'])
+    expect(kinds([...parked({}), place('topic', 'refunds')(rowsOf(['o-2']))])).toEqual(['added o-2'])
+    expect(kinds(parked({ state: 'pending', euros: null }))).toEqual([])
+    expect(unjudged(parked({ state: 'pending' }))).toMatchObject([{ name: 'db.orders' }])
+  })
+
+  test('that is parked may leave its row as it was before', () => {
+    const rows = (state: string) => table(rowsOf(ids, (id) => ({ state: id === 'o-2' ? state : 'paid' })))
+    const { kinds, unjudged } = judge(() => [rows('paid')], { deadLetters: ['dlt'] }, {}, [rows('due')])
+    const parked = [rows('due'), place('topic', 'dlt')(rowsOf(['o-2']))]
+    expect([kinds(parked), unjudged(parked)]).toEqual([[], []])
+  })
+
   test('that is refused must have all its effects or none', () => {
     const { kinds } = judge(() => both(ids))
     const refused = inputsOf(['o-3'])
@@ -168,6 +197,74 @@ describe('an input', () => {
     const inputs = inputsOf([...ids, 'o-1'])
     expect(kinds([table(rowsOf([...ids, 'o-1', 'o-2']))], { inputs })).toEqual(['doubled o-2'])
     expect(kinds([table(rowsOf(['o-2', 'o-3']))], { inputs })).toEqual(['lost o-1'])
+  })
+})
+
+describe('a name that suggests a trace of the fault', () => {
+  const rows = (count: number) => table(rowsOf(ids, () => ({ version: count, work_ms: count, failed: count > 1 })))
+  const quotes = (...more: string[]) => place('host', 'bank/quote')(rowsOf([...ids, ...more]))
+  const healthy = () => [rows(1), quotes()]
+  const hurt = [rows(2), quotes('o-1'), place('table', 'db.errors')(rowsOf(['o-1']))]
+  const entries = ['db.orders.version', 'db.orders.work_ms', 'db.orders.failed', 'bank/quote', 'db.errors']
+
+  test('leaves the difference unjudged, and one line accepts all of those', () => {
+    const lines = remarkLines({ unjudged: judge(healthy).unjudged(hurt), warnings: [] }, inCompare, 3)
+    expect(lines).toHaveLength(3)
+    expect(lines.at(-1)).toContain(inCompare('ignore', ...entries))
+    const { kinds, unjudged } = judge(healthy, { ignore: entries })
+    expect([kinds(hurt), unjudged(hurt)]).toEqual([[], []])
+  })
+
+  test('is not offered for that if nothing else is compared', () => {
+    const { scope, unjudged } = judge(() => [quotes()])
+    const lines = unjudgedLines(withEssentials(unjudged([quotes('o-1')]), scope.comparedNames), inCompare)
+    expect(lines).toEqual([expect.stringMatching(/^UNJUDGED: bank\/quote(?!.*ignore)/)])
+  })
+})
+
+describe('a time from the input', () => {
+  const kindsWith = (given: string, usual: unknown, actual: unknown) => {
+    const rest = { inputs: ids.map((key) => itemOf({ key, value: { at: given } })) }
+    const rows = (at: unknown, run: number) => [table(rowsOf(ids, () => ({ at, saved: `2026-01-01 00:0${run}:07` })))]
+    return judge((run) => rows(usual, run), {}, rest).kinds(rows(actual, 9), rest)
+  }
+
+  test.each([
+    ['2024-05-01T10:15:03.250Z', '2024-05-01 10:15:03.25+00', '2024-05-01 10:15:04.25+00'],
+    ['2024-05-01T10:15:03.250Z', 1_714_558_503, 1_714_558_504],
+    ['2024-05-01T10:15:03Z', 'due on 2024-05-31 at 10:15:03', 'due on 2024-05-31 at 00:00:12'],
+    ['2024-05-01T10:00:00Z', '2024-05-01T19:00:00', '2024-05-01T10:00:00'],
+    ['1714557600000', '20240501T100000', '20240501T110000'],
+  ])('is compared exactly, and one from the clock is not: %s as %s', (given, usual, wrong) => {
+    expect(kindsWith(given, usual, usual)).toEqual([])
+    expect(kindsWith(given, usual, wrong)).toHaveLength(3)
+  })
+
+  test('is not mistaken for a clock that is rounded to the hour', () => {
+    expect(kindsWith('2024-05-01T10:00:00Z', '2026-01-01T00:00:00', '2026-01-01T01:00:00')).toEqual([])
+  })
+
+  test('is compared in real time too, where {now} differs in each pass', () => {
+    const passes = [0, 1, 2, 3].map((pass) => {
+      const nowMs = Date.UTC(2026, 5, 1, 9) + 1234 * pass
+      const json = JSON.stringify({ at: new Date(nowMs) })
+      return [{ name: `o-${pass}`, number: 1_001_000 + pass, line: 0, pass, json, nowMs, hasPassed: false }]
+    })
+    const passJudge = new PassJudge(passes, {})
+    const update = (lateMs: number) =>
+      passJudge.update(
+        passes.map((inputs, pass) => {
+          const at = new Date(inputs[0]!.nowMs + (pass === 3 ? lateMs : 0)).toISOString()
+          return { place: topic([]), item: itemOf({ key: inputs[0]!.number, at }), inputs }
+        }),
+      )
+    update(0)
+    passJudge.learn(passes.slice(0, 3).flat(), [])
+    expect(passJudge.judge(passes[3]!).differences).toEqual([])
+    update(50)
+    expect(describeDifferences(passJudge.judge(passes[3]!).differences)).toContain(
+      'at is 2026-06-01T09:00:03.752Z instead of 2026-06-01T09:00:03.702Z',
+    )
   })
 })
 
@@ -186,8 +283,8 @@ describe('nothing is tested', () => {
 
   test('if an input is lost, doubled or parked without any fault', () => {
     expect(learned((run) => [table(rowsOf(ids.slice(run)))])).toContain('the input o-1 has 0 items in one run and 1')
-    expect(learned((run) => [table(rowsOf([...ids, ...ids.slice(0, run)]))])).toContain(
-      'the input o-1 has 1 item in one run and 2',
+    expect(learned((run) => [table(rowsOf([...ids, ...ids.slice(0, run)]))])).toMatch(
+      /the input o-1 has 1 item in one run and 2(?!.*ignore)/,
     )
     expect(learned(() => [topic(rowsOf(ids))], { deadLetters: ['invoices'] })).toContain('dead-letter topic invoices')
   })

@@ -20,7 +20,7 @@ import { execute, startPlainPostgres } from '../../../test/support/plain-postgre
 import { freePort } from '../../../test/support/processes/free-port.ts'
 import { type BankRequest, type Damage, damageIn, type EndState, rowsQuery } from '../oracle.ts'
 import { INPUT, PRICE, RETRY_TOPIC } from '../services/design.ts'
-import { stepsTo } from '../services/steps.ts'
+import { bookkeepingOf, stepsTo } from '../services/steps.ts'
 import { builtModule, effectFaults, type Search, type Task } from './search.ts'
 
 interface Servers {
@@ -94,6 +94,7 @@ async function serviceArguments({ design, folder }: Task, { bank, database }: Se
     `--sample=${join(folder, 'sample.jsonl')}`,
     input === 'consume' ? `--input=${INPUT}:2` : `--request=POST http://127.0.0.1:${port}/${INPUT}`,
     ...stepsTo('topic', steps).map(({ place }) => `--output=${place}`),
+    ...bookkeepingOf(design).map((field) => `--ignore=${field}`),
     ...(onError === 'retry-topic' ? [`--topic=${RETRY_TOPIC}`] : []),
     ...(asksPrice || stepsTo('route', steps).length > 0 ? [`--dependency=bank=${bank.address}`] : []),
     ...(database === undefined ? [] : [`--dependency=db=${database}`]),

@@ -15,7 +15,7 @@ import { byCause } from '../../../src/verdicts/findings/findings.ts'
 import { damageIn, type EndState, rowsQuery } from '../oracle.ts'
 import { type Design, INPUT, PRICE, RETRY_TOPIC } from '../services/design.ts'
 import { filesOf } from '../services/source.ts'
-import { stepsTo } from '../services/steps.ts'
+import { bookkeepingOf, stepsTo } from '../services/steps.ts'
 import { builtModule, type Diagnosed, type Run, type Search, type Task } from './search.ts'
 
 /** The manual tells a service that waits longer than this before a retry to raise `settleMs`. */
@@ -91,7 +91,7 @@ function simulationOf(design: Design): string {
       shop: { file: 'service.cjs', env: { ...env, ...(query && { DATABASE_URL: 'postgres://app@db/app' }) } },
     },
     inputs: { [design.input === 'consume' ? INPUT : `POST shop/${INPUT}`]: 'sample.jsonl' },
-    compare: true,
+    compare: { ignore: bookkeepingOf(design) },
     ...(design.steps.every(({ kind, limit }) => kind !== 'export' && limit === undefined) && { settleMs: 20_000 }),
     ...(pauseMs > PAUSE_MS_MAX && { settleMs: 2 * pauseMs }),
   }

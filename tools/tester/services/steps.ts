@@ -25,6 +25,8 @@ interface StepKind {
   readonly needsInbox?: true
   /** Set if the end state need not show that it was left out for an input. */
   readonly isIncidental?: true
+  /** The field that records the handling, which a user would accept with `ignore`. */
+  bookkeeping?(step: Step): string
   /** A condition in SQL for the rows that count. */
   readonly where?: string
   /** An expression for a promise. */
@@ -81,6 +83,7 @@ export const stepKinds: Readonly<Record<string, StepKind>> = {
   },
   'count-attempts': {
     target: 'table',
+    bookkeeping: ({ place }) => `${place}.attempts`,
     code({ sql, given }) {
       sql.create(`${KEYED}, attempts int DEFAULT 1${given('updated-at', UPDATED_AT)}`)
       return sql.write(
@@ -183,6 +186,7 @@ export const stepKinds: Readonly<Record<string, StepKind>> = {
     target: 'topic',
     isRelayed: true,
     where: 'id > (SELECT position FROM feeds)',
+    bookkeeping: () => 'feeds.position',
     code({ sql }) {
       sql.schema.push('CREATE TABLE feeds AS SELECT 0 AS position')
       sql.create('id serial PRIMARY KEY, ref text UNIQUE, subject text, VALUE int')
@@ -240,6 +244,10 @@ export const stepKinds: Readonly<Record<string, StepKind>> = {
 
 export function kindOf({ kind }: Step): StepKind {
   return stepKinds[kind]!
+}
+
+export function bookkeepingOf({ steps }: Design): readonly string[] {
+  return steps.flatMap((step) => kindOf(step).bookkeeping?.(step) ?? [])
 }
 
 export function isStatement(step: Step): boolean {

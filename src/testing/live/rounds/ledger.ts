@@ -72,7 +72,7 @@ export class Ledger {
     name: string,
     line: number,
     topic?: string,
-    origin: Pick<Input, 'pass' | 'entity' | 'entityIndex' | 'ids' | 'lane'> = { pass: 0 },
+    origin: Pick<Input, 'pass' | 'entity' | 'entityIndex' | 'ids' | 'lane' | 'json' | 'nowMs'> = { pass: 0 },
   ): Input {
     const input = {
       name,

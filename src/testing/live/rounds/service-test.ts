@@ -21,6 +21,8 @@ export interface SampleRecord extends Pick<ProducerRecord, 'headers' | 'timestam
   readonly name: string
   /** The line itself. */
   readonly json: string
+  /** The time in place of `{now}`, if the line has that. */
+  readonly nowMs?: number | undefined
   /** With a schema, these lack the magic byte and the schema's id. */
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null

@@ -169,6 +169,7 @@ export class RunComparison {
     const finding = findingOf({
       ...run.plan.application,
       differences,
+      compared: baseline.expectation.scope.comparedNames ?? [],
       damages: damagesOf(differences, baseline.writers),
       silent: baseline.keepsConsuming ? this.#silentConsumer(waitedUs) : undefined,
       waiting: this.#waitingInput(baseline),
@@ -311,7 +312,7 @@ export class RunComparison {
   #judge(outcome: RunOutcome, baseline: Baseline): Comparison {
     const { sharedTopics } = baseline
     const hasOutage = this.#options.run.plan.faults.some(({ strike }) => strike.kind === 'outage')
-    const { expectation, warnings } = withParkingTopics(baseline.expectation, hasOutage ? outcome.places : [])
+    const { expectation, ...parking } = withParkingTopics(baseline.expectation, hasOutage ? outcome.places : [])
     const requeued = outcome.sharedTopics.filter((topic) => !sharedTopics.includes(topic))
     const places = outcome.places.filter(({ kind, name }) => kind !== 'topic' || !requeued.includes(name))
     const oddInput = this.#options.run.plan.application?.oddInput?.kind
@@ -327,12 +328,12 @@ export class RunComparison {
       : this.#unaccepted([...comparison.differences, ...this.#passedDuplicates(comparison, expectation)], baseline)
     const unjudged = [
       ...comparison.unjudged,
+      ...parking.unjudged,
       ...requeued.map((name) => ({ name, reason: 'the service writes to this input topic only after a fault' })),
     ]
     return {
       ...comparison,
       differences,
-      warnings: [...comparison.warnings, ...warnings],
       unjudged: stillUnjudged(unjudged, expectation.options),
     }
   }

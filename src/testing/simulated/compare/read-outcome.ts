@@ -56,11 +56,11 @@ export function readOutcome(sources: OutcomeSources): RunOutcome {
   const requestItem = ({ route: { path }, record }: FedRequest) => recordItem(record, { path })
   const decodedItem = (record: ConsumedRecord) =>
     recordItem(decodedRecord(record, sources.registry, sources.simulation.samples))
-  const outputs = topics.flatMap(({ name, outputs }): Place | [] =>
-    outputs === undefined
-      ? []
-      : { kind: 'topic', name, items: outputs.flatMap((record) => splitAt('value', decodedItem(record))) },
-  )
+  const outputs = topics.flatMap(({ name, outputs }): Place | [] => {
+    const items = outputs?.flatMap((record) => splitAt('value', decodedItem(record)))
+    const isConsumed = sources.participation.parts.some(({ inputs }) => inputs.has(name))
+    return items === undefined ? [] : { kind: 'topic', name, items, isConsumed }
+  })
   const places = [
     ...contents.flatMap((content) => content.places),
     ...received.places,

@@ -16,6 +16,8 @@ import {
 
 export interface RunState extends Pick<PlannedApplication, 'oddInput' | 'slowTable' | 'isFirstDeployment'> {
   readonly differences: readonly Difference[]
+  /** The names of all that is compared. */
+  readonly compared: readonly string[]
   readonly damages: readonly Damage[]
   /** An instance that lives, although its consumer has stopped. */
   readonly silent: string | undefined
@@ -53,8 +55,9 @@ export function findingOf(state: RunState): CheckFailed | undefined {
   return damageFinding(first, observed + inputClause(first, state), state)
 }
 
-function damageFinding(first: Difference, observed: string, { differences, damages, oddInput }: RunState): CheckFailed {
-  const advice = adviceFor(first, differences)
+function damageFinding(first: Difference, observed: string, state: RunState): CheckFailed {
+  const { differences, damages, oddInput, compared } = state
+  const advice = adviceFor(differences, compared)
   const notes = [
     ...(advice === undefined ? [] : [`Or, ${advice}`]),
     ...(oddInput === undefined ? [] : [exclusionNote(ignorable.twice)]),

@@ -6,6 +6,7 @@
 import { getOrInsert } from '../../../world/maps.ts'
 import type { InputNames } from '../../outcome/input-names.ts'
 import { type Item, isIdField, type Place } from '../../outcome/outcome.ts'
+import { type InputTimes, timesIn } from '../../outcome/times.ts'
 import { ItemClasses, type Occurrence } from './item-classes.ts'
 import {
   type Fields,
@@ -17,6 +18,7 @@ import {
   type View,
   valueView,
   winnerView,
+  withTimes,
 } from './views.ts'
 
 export interface Masks {
@@ -41,6 +43,7 @@ export interface MaskOptions {
   /** How many of them, from the first on, are serial and have the same order of inputs. */
   readonly serialCount: number
   readonly names: InputNames
+  readonly inputTimes: InputTimes
   readonly lastSerial: number
   isIgnored(field: string): boolean
 }
@@ -56,13 +59,20 @@ export function masksOf(options: MaskOptions): Masks {
   const classes = new ItemClasses(runs)
   for (const [field, occurrences] of fieldsInOrder(options)) {
     if (options.isIgnored(field)) continue
+    const times = [...new Set(occurrences.map(({ value }) => value))].flatMap(timesIn)
+    const ofInputs = new Set(times.flatMap((time) => (options.inputTimes.has(time) ? time.text : [])))
+    let hasExactTimes = false
     for (const view of viewsFor(field, occurrences, options)) {
       if (view === undefined || !classes.split(occurrences, view.of)) continue
-      compared.set(field, view)
+      const exact = ofInputs.size > 0 && view !== serialView && view.kind !== 'presence' && withTimes(view, ofInputs)
+      const isExact = exact !== false && classes.split(occurrences, exact.of)
+      compared.set(field, isExact ? exact : view)
+      hasExactTimes = isExact && times.every(({ text }) => ofInputs.has(text))
       break
     }
     const { kind = 'presence' } = compared.get(field) ?? {}
-    if (kind !== 'value' || occurrences.some(({ value }) => names.withoutTimes(value) !== value)) masked.push(field)
+    const hidesTimes = !hasExactTimes && occurrences.some(({ value }) => names.withoutTimes(value) !== value)
+    if (kind !== 'value' || hidesTimes) masked.push(field)
     if (kind === 'inputs' || kind === 'presence') loose.push(looseField(field, occurrences, options))
   }
   return { compared, masked, loose }

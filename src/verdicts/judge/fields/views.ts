@@ -2,12 +2,13 @@
 
 import { groupBy } from '../../../world/maps.ts'
 import { type InputNames, UUID } from '../../outcome/input-names.ts'
+import { timesIn } from '../../outcome/times.ts'
 import type { Occurrence } from './item-classes.ts'
 
 export interface View {
   /**
-   * - `value`: all but its times.
-   * - `id`: all but its times and generated ids.
+   * - `value`: all but the times from the clock.
+   * - `id`: all but those times and generated ids.
    * - `winner`: that it mentions some input, because their order decides which.
    * - `inputs`: only which inputs it mentions.
    * - `presence`: only that it is set.
@@ -36,6 +37,12 @@ export const serialView: View = { kind: 'id', of: (value) => (NO_ID.test(value) 
 export function valueView(names: InputNames): View {
   const rounded = (text: string) => (FLOAT.test(text) ? String(Number(Number(text).toPrecision(FLOAT_DIGITS))) : text)
   return { kind: 'value', of: (value) => rounded(names.withoutTimes(value)) }
+}
+
+/** The view that also compares these times exactly. */
+export function withTimes({ kind, of }: View, texts: ReadonlySet<string>): View {
+  const kept = (value: string) => timesIn(value).map(({ text }) => (texts.has(text) ? text : ''))
+  return { kind, of: (value) => `${of(value)} ${kept(value)}` }
 }
 
 export function inputsView(names: InputNames): View {

@@ -121,6 +121,8 @@ export class Feeder {
       const lane = topic && record.key && `${topic} ${Buffer.from(record.key).toString('latin1')}`
       const input = ledger.add(record.name, line, topic, {
         pass,
+        json: record.json,
+        ...(record.nowMs && { nowMs: record.nowMs }),
         ...(entity && { entity, entityIndex }),
         ...(ids && { ids }),
         ...(lane && { lane }),

@@ -2,7 +2,7 @@
 
 import { abridged, counted } from '../../../../render/figures.ts'
 import { namesDetour } from '../../../../verdicts/judge/telling-names.ts'
-import { stillUnjudged, type Unjudged } from '../../../../verdicts/judge/unjudged.ts'
+import { stillUnjudged, type Unjudged, withEssentials } from '../../../../verdicts/judge/unjudged.ts'
 import type { Program } from '../program.ts'
 import type { Service } from '../service.ts'
 import type { Scope } from '../service-test.ts'
@@ -32,7 +32,7 @@ export function unjudgedOf(service: Service): readonly Unjudged[] {
       ])
       .map((name) => ({ name, reason: 'rows from before the test were changed or deleted' })),
   ]
-  return stillUnjudged(all, test)
+  return withEssentials(stillUnjudged(all, test), test.check === undefined ? judge.comparedNames : [])
 }
 
 export function warningsOf(service: Service): readonly string[] {

@@ -31,7 +31,7 @@ export function refuse(service: Service, all: readonly Difference[]): void {
   const names = abridged([...new Set(alike.map((each) => each.place.name))], 3)
   const input = service.ledger.inputs.find(({ name }) => name === keys[0])
   const observed = describeDifferences(differences)
-  const advice = adviceFor(worst, differences, asFlag)
+  const advice = adviceFor(differences, service.effects.judge.comparedNames, asFlag)
   const notes = [...factsAbout(service, worst, input), ...(advice === undefined ? [] : [`Or, ${advice}`])]
   service.timeline.add('samsa', `finds in ${place.name} that ${inShort(worst)}`)
   throw new Finding(verdicts[kind], inShort(worst) + (keys.length > 1 ? `; ${keys.length} inputs are affected` : ''), {

@@ -1,7 +1,8 @@
 /** The rows that the test has written. A row belongs to the inputs that it names, or else to those of a row that it refers to. */
 
-import { UUID, withoutTimes } from '../../../../verdicts/outcome/input-names.ts'
+import { UUID } from '../../../../verdicts/outcome/input-names.ts'
 import { type Item, itemOf, parsedOrText } from '../../../../verdicts/outcome/outcome.ts'
+import { withoutTimes } from '../../../../verdicts/outcome/times.ts'
 import type { Effect } from '../../../../verdicts/passes/pass.ts'
 import { getOrInsert, groupBy } from '../../../../world/maps.ts'
 import type { Input, Ledger } from '../ledger.ts'

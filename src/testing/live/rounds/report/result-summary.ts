@@ -74,7 +74,7 @@ function shortRemarks(result: ServiceResult, linesMax: number): readonly string[
   const lines = [...(scope.length === 0 ? [] : [scope.join(' ')]), ...acceptedLines(accepted)]
   const warnings = result.warnings.map((warning) => `WARNING: ${warning}`)
   const isUntested = hasFailed && (verdict === 'not-tested' || verdict === 'interrupted')
-  const remarks = remarkLines({ unjudged, warnings }, asFlag, Math.max(2, linesMax - lines.length))
+  const remarks = remarkLines({ unjudged, warnings }, asFlag, Math.max(3, linesMax - lines.length))
   return [...(isUntested ? reasonLines(result) : []), ...joinedTo(Math.max(1, linesMax), [...lines, ...remarks])]
 }
 

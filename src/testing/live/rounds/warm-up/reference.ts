@@ -104,7 +104,7 @@ function refusalOf(service: Service, { place, clause, hasGap, endsAfter }: Uneve
     `without any fault, ${clause}`,
     `Unless that is intended, the service ${bug}, even if nothing fails.`,
     ...(endsAfter === undefined ? [] : [ofStock]),
-    place.kind === 'table' ? SETTLE_ADVICE : advice,
+    place.kind === 'table' && service.effects.judge.compared.length > 0 ? SETTLE_ADVICE : advice,
   )
 }
 
