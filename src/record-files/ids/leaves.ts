@@ -7,6 +7,8 @@ export interface Leaf {
   /** Such as `value`, `items`, `id`. It has no indexes. It is empty for the name of a member. */
   readonly path: readonly string[]
   readonly text: string
+  /** Set for a field of the value that is the record's key, or a part of it, in each record that has this field. */
+  readonly isInKey?: boolean
 }
 
 type Replace = (leaf: Leaf) => string

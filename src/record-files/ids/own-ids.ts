@@ -17,6 +17,7 @@ const CATALOG =
   /^(product|sku|item|article|account|wallet|tenant|org|organization|merchant|seller|store|shop|restaurant|warehouse|category|plan|currency|country|region|type|status|role|method|template|schema)$/
 const ENVELOPE = /^(data|payload|body|detail|after|before|meta|metadata|header|document)$/
 const CREATION = /^\S*(created|registered|opened)\S*$/i
+const AMOUNT = /^(quantity|qty|count|amount|price|total|sum|cent|euro|version|status|priority)$/
 const FREE_TEXT = /^(title|description|message|text|content|comment|note)$/
 
 /** The words of a name in lower case and in the singular. */
@@ -64,7 +65,10 @@ export function ownIds(leaves: readonly Leaf[], subject: readonly string[]): rea
   const key = all.find((leaf) => leaf.path[0] === 'key' && (leaf.path.length === 1 || nounOf(leaf) !== undefined))
   const twin = key && twinOf(key, [...chosen, ...all])
   const noun = twin && nounOf(twin)
-  if (key !== undefined && (noun === undefined ? /[\d@]/.test(key.text) : !isReference(noun))) chosen.push(twin ?? key)
+  // A service may rely on one field's records being in one partition, so a key such as `meter-7` stays if that field does.
+  const isBound = twin === undefined && all.some((leaf) => leaf.isInKey && !chosen.includes(leaf))
+  if (key !== undefined && !isBound && (noun === undefined ? /[\d@]/.test(key.text) : !isReference(noun)))
+    chosen.push(twin ?? key)
   if (chosen.some(({ path }) => path[0] !== 'headers')) return chosen
   // Without any new id, no effect could be traced to the record.
   const [substitute] = [
@@ -81,17 +85,36 @@ export function ownIds(leaves: readonly Leaf[], subject: readonly string[]): rea
   return substitute === undefined ? chosen : [...chosen, substitute]
 }
 
-/** The field that the key repeats. A number must be named like an id, because it may equal an amount by chance. */
+/** Marks the fields with digits that the keys repeat. `records` have one subject. An amount may be in a key by chance. */
+export function withKeyParts(records: readonly (readonly Leaf[])[]): readonly (readonly Leaf[])[] {
+  const partsOf = (text: string) => `:${text.replace(/[-_:/#|.]/g, ':')}:`
+  const keysOf = (leaves: readonly Leaf[]) => leaves.flatMap(({ path, text }) => (path[0] === 'key' ? text : []))
+  const isInKey = ({ path, text }: Leaf, keys: readonly string[]) =>
+    path[0] === 'value' && /\d/.test(text) && keys.some((key) => partsOf(key).includes(partsOf(text)))
+  const others = new Set(
+    records.flatMap((leaves) => {
+      const keys = keysOf(leaves)
+      return leaves.flatMap((leaf) => (isInKey(leaf, keys) ? [] : leaf.path.join()))
+    }),
+  )
+  const isChance = ({ path }: Leaf) => others.has(path.join()) || AMOUNT.test(wordsOf(path.at(-1) ?? '').at(-1) ?? '')
+  return records.map((leaves) => leaves.map((leaf) => (isChance(leaf) ? leaf : { ...leaf, isInKey: true })))
+}
+
+/** The field that the key repeats. A number may equal the key by chance, so its name or the other records must show that it does not. */
 export function twinOf(key: Leaf, leaves: readonly Leaf[]): Leaf | undefined {
   const equal = leaves.filter(({ path, text }) => path[0] === 'value' && text === key.text)
   const isThing = ({ path }: Leaf) => OCCURRENCE.test(path.at(-1)!) || isReference(path.at(-1)!)
-  return equal.find((leaf) => nounOf(leaf) !== undefined) ?? equal.find((leaf) => /\D/.test(key.text) || isThing(leaf))
+  return (
+    equal.find((leaf) => nounOf(leaf) !== undefined) ??
+    equal.find((leaf) => /\D/.test(key.text) || isThing(leaf) || leaf.isInKey)
+  )
 }
 
 /** Whether a field with the same number or word as an id of these nouns is that id. Order 1 may well be for product 1. */
 export function isSameId(leaf: Leaf, nouns: ReadonlySet<string>): boolean {
   const noun = nounOf(leaf)
-  if (noun === undefined) return false
+  if (noun === undefined) return leaf.isInKey === true && leaf.text.length >= 4
   if (nouns.has(noun) || /^(|parent|original|causation)$/.test(noun) || OCCURRENCE.test(noun)) return true
   if (PERSON.test(noun) && [...nouns].some((each) => PERSON.test(each))) return true
   return leaf.text.length >= (isReference(noun) ? 6 : 4)

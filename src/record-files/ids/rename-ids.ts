@@ -3,12 +3,12 @@
  * different ones stay different, and the judge traces them as it does any `{n}`. Lines that share an id are events of one entity.
  */
 
-import { getOrInsert } from '../../world/maps.ts'
+import { getOrInsert, groupBy } from '../../world/maps.ts'
 import { FileError } from '../file-error.ts'
 import type { SampleLine } from '../sample-lines.ts'
 import { canBeId, formOf, type IdForm, isDistinctive } from './id-forms.ts'
 import { type Leaf, replaceLeaves } from './leaves.ts'
-import { isSameId, nounOf, nounsOf, ownIds, twinOf, wordsOf } from './own-ids.ts'
+import { isSameId, nounOf, nounsOf, ownIds, twinOf, withKeyParts, wordsOf } from './own-ids.ts'
 
 export interface LineToRename {
   readonly line: SampleLine
@@ -43,7 +43,8 @@ const WORD = /[\w-]+(?:[.+][\w-]+){0,4}@[\w-]+(?:\.[\w-]+)+|[\w-]+/g
 
 /** `fields` replace samsa's own choice. Each is a path such as `value.order.id`, or its end. @throws {FileError} */
 export function renameIds(given: readonly LineToRename[], fields?: readonly string[]): readonly RenamedLine[] {
-  const lines = withSharedKeys(given.map((each) => readLine(each, fields)))
+  const leaves = leavesByLine(given)
+  const lines = withSharedKeys(given.map((each) => readLine(each, leaves.get(each)!, fields)))
   const missing = fields?.find((field) => !lines.some(({ chosen }) => [...chosen].some((leaf) => isAt(leaf, field))))
   if (missing !== undefined)
     throw new FileError(`no sample has an id to rename in the field ${missing}; name one such as key or value.order.id`)
@@ -53,12 +54,24 @@ export function renameIds(given: readonly LineToRename[], fields?: readonly stri
   return renamed.map((each, at) => ({ ...each, line: linked[at]! }))
 }
 
-function readLine(given: LineToRename, fields: readonly string[] | undefined): ReadLine {
-  const leaves: Leaf[] = []
-  replaceLeaves(given.line.template, (leaf) => {
-    leaves.push(leaf)
-    return leaf.text
-  })
+function leavesByLine(given: readonly LineToRename[]): ReadonlyMap<LineToRename, readonly Leaf[]> {
+  const leavesOf = ({ line }: LineToRename) => {
+    const leaves: Leaf[] = []
+    replaceLeaves(line.template, (leaf) => {
+      leaves.push(leaf)
+      return leaf.text
+    })
+    return leaves
+  }
+  return new Map(
+    [...groupBy(given, ({ subject }) => subject).values()].flatMap((lines) => {
+      const records = lines.map(leavesOf)
+      return (lines[0]!.isRequest ? records : withKeyParts(records)).map((leaves, at) => [lines[at]!, leaves] as const)
+    }),
+  )
+}
+
+function readLine(given: LineToRename, leaves: readonly Leaf[], fields: readonly string[] | undefined): ReadLine {
   const sent = leaves.filter(({ path }) => !given.isRequest || path[0] !== 'key')
   if (fields === undefined) return { ...given, leaves, chosen: new Set(ownIds(sent, wordsOf(given.subject))) }
   const named = sent.filter((leaf) => canBeId(leaf.text) && fields.some((field) => isAt(leaf, field)))

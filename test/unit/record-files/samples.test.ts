@@ -191,9 +191,19 @@ test.for([
   ['2024-01-31\t{"id":1}', '2024-01-31 {"id":1000000}'],
   ['[{"productId":1,"userId":1}]', 'null {"productId":1,"userId":1000000}'],
   ['[{"productId":1}]', 'null {"productId":1}'],
+  [
+    '600519\t{"id":1,"code":"600519","stock":{"of":600519}}',
+    '1000000 {"id":3000000,"code":"1000000","stock":{"of":1000000}}',
+  ],
+  ['7\t{"id":1,"quantity":7}', '1000000 {"id":3000000,"quantity":7}'],
+  ['meter-7\t{"id":1,"meter":7}', 'meter-7 {"id":1000000,"meter":7}'],
   ['{"id":5}\t{"after":{"id":5},"op":"c"}', '{"id":1000000} {"after":{"id":1000000},"op":"c"}'],
 ] as const)('the sample %j is sent as %j', ([orders, record]) => {
   expect(sent({ orders })).toEqual([record])
+})
+
+test('a field that equals the key in only some records stays', () => {
+  expect(sent({ orders: '7\t{"watts":7}\n8\t{"watts":9}' })).toEqual(['1000000 {"watts":7}', '1000001 {"watts":9}'])
 })
 
 test('records that share a key keep sharing it', () => {
