@@ -48,7 +48,7 @@ function blameFor(evidence: Evidence, order: StepOrder): Blame | undefined {
   // A row with a generated id has no marks, so only the number of its writes shows the repeat of a request.
   if (evidence.hasRequests && step.marks.length === 0 && order.surplusAt(step) > 0)
     return { mistake: 'not-idempotent', step, isTentative: true }
-  return hasGoneOn(evidence, order) ? { mistake: 'swallowed-error', step: order.struck, other: step } : undefined
+  return hasSwallowed(evidence, order) ? { mistake: 'swallowed-error', step: order.struck, other: step } : undefined
 }
 
 function ofStandstill(evidence: Evidence, order: StepOrder): Blame | undefined {
@@ -131,6 +131,8 @@ function ofLoss(evidence: Evidence, order: StepOrder, step = order.missing()!): 
   if (work?.held !== undefined && !isDoneByRepeat && !hasGoneOn(evidence, order)) return work.blame()
   const skipped = repeat && ofSkippedRepeat(order, repeat, step)
   if (skipped !== undefined) return skipped
+  // The input got another attempt, so the service had not given it up.
+  if (repeat !== undefined || order.isHandedBack()) return undefined
   const [first, ...retries] = disturbance === 'outage' ? (work?.failures ?? []) : []
   if (retries.length > 0) {
     const tried = { attempts: retries.length + 1, waitedUs: retries.at(-1)!.atUs - first!.atUs }
@@ -139,14 +141,15 @@ function ofLoss(evidence: Evidence, order: StepOrder, step = order.missing()!): 
   if (hasGoneOn(evidence, order) || first !== undefined)
     return { mistake: 'swallowed-error', step: struck ?? step, isTentative: struck === undefined }
   if (!hasRequests && healthy.every(({ kind }) => kind !== 'done')) return { mistake: 'skipped-backlog' }
-  if (repeat !== undefined || disturbance === 'twice' || disturbance === 'broker') return undefined
+  if (disturbance === 'twice' || disturbance === 'broker') return undefined
   return order.surplusAt(step) > 0 ? undefined : work?.blame()
 }
 
 /** The input has come again, and the service has left this effect out. */
 function ofSkippedRepeat(order: StepOrder, repeat: TrailStep, effect: TrailStep): Blame | undefined {
   const { struck } = order
-  if (struck?.site === effect.site && struck.fate === undefined && struck.marks.length === 0) return undefined
+  const mayHaveHappened = struck?.site === effect.site && struck.fate === undefined && struck.marks.length === 0
+  if (mayHaveHappened && order.surplusAt(effect) >= 0) return undefined
   const marker = order.markerFor(repeat)
   if (marker !== undefined) return { mistake: 'dual-write', step: marker, other: effect, shown: [marker, repeat] }
   const failure = order.failureBefore(repeat)
@@ -184,14 +187,18 @@ function ofWrongValue(evidence: Evidence, order: StepOrder, step: TrailStep): Bl
   if (surplus > 0)
     return order.lacksOtherWrite(step) ? undefined : { mistake: 'not-idempotent', step, isTentative: isPutAside }
   if (surplus < 0 || order.earlyDone(step.process) !== undefined) return ofLoss(evidence, order)
-  if (isPutAside) return ofOrder(evidence, order, step)
+  if (isPutAside) return order.isOvertaken(step) ? ofOrder(evidence, order, step) : undefined
   const shown = order.writesFromMemory(step)
   const ofMemory = shown && ({ mistake: 'state-in-memory', step, isTentative: true, shown } as const)
   if (order.wasRolledBack(step) && ofMemory !== undefined) return ofMemory
-  if (struck === undefined || !hasGoneOn(evidence, order)) return ofMemory
+  if (struck === undefined || !hasSwallowed(evidence, order)) return ofMemory
   const isGivenUp = order.surplusAt(struck) < 0
   if (isEffect(struck) && (struck.fate === undefined || !isGivenUp)) return ofMemory
   return { mistake: 'swallowed-error', step: struck, isTentative: isEffect(struck) || !isGivenUp }
+}
+
+function hasSwallowed(evidence: Evidence, order: StepOrder): boolean {
+  return hasGoneOn(evidence, order) && !order.isHandedBack()
 }
 
 /** Whether the service got an error, and has survived it. */

@@ -264,6 +264,22 @@ export class StepOrder {
     )
   }
 
+  /** Whether this site was written twice for the entity of the input that was put aside: for a later event, and for that input. */
+  isOvertaken(write: TrailStep): boolean {
+    const aside = this.detour()!
+    const isOfEntity = ({ marks }: TrailStep) => marks.some((mark) => aside.marks.includes(mark))
+    return this.after.slice(this.after.indexOf(aside)).filter(this.#storedLike(write)).filter(isOfEntity).length > 1
+  }
+
+  /** Whether the last error has reached Kafka's client: the hurt record was fetched again before anything tried to commit it. */
+  isHandedBack(): boolean {
+    const { struck, after } = this
+    const at = after.findLastIndex((step) => step === struck || (step.fate === 'failed' && step.site === struck?.site))
+    const own = after.slice(at + 1).filter((step) => step.process === struck?.process && this.isOfHurt(step))
+    const next = own.find((step) => step.kind === 'done' || (step.kind === 'receive' && this.isRepeat(step)))
+    return next?.kind === 'receive' && this.detour() === undefined
+  }
+
   /** The step at which an input keeps failing. */
   endlessRetry(): TrailStep | undefined {
     const again = this.after.filter((step) => !step.isStruck && step.kind !== 'done' && this.isRepeat(step))
