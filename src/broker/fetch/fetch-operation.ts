@@ -247,7 +247,7 @@ export class FetchOperation implements DelayedOperation {
   #find(target: FetchTarget, partition: Partition): void {
     const search = {
       offset: target.fetchOffset,
-      upTo: partition.readableEnd(this.#limits.reader),
+      upTo: partition.endOfRead(this.#limits.reader, target.fetchOffset),
       bytesMin: this.#streamingBytesMin,
       bytesMax: this.#bytesWanted(target),
       buffers: this.#services.buffers,
@@ -266,7 +266,7 @@ export class FetchOperation implements DelayedOperation {
   #read(target: FetchTarget, partition: Partition, maxBytes: number): void {
     const read = {
       offset: target.fetchOffset,
-      upTo: partition.readableEnd(this.#limits.reader),
+      upTo: partition.endOfRead(this.#limits.reader, target.fetchOffset),
       maxBytes,
       atLeastOne: this.#bytes === 0,
       skipsEmptyBatches: this.#limits.reader !== 'replica',

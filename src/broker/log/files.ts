@@ -35,6 +35,13 @@ export function parseOffsetFileName(
   return Number.isSafeInteger(offset) ? { offset, kind: match[2] as SegmentFileKind } : undefined
 }
 
+/** `stem.extension`, with a number before the extension if that name is taken. */
+export function unusedName(stem: string, extension: string, taken: readonly string[]): string {
+  let name = `${stem}.${extension}`
+  for (let count = 1; taken.includes(name); count++) name = `${stem}.${count}.${extension}`
+  return name
+}
+
 /** Whether a file is a leftover of an operation that a crash interrupted. */
 export function isLeftover(name: string): boolean {
   return /\.(tmp|deleted|cleaned|swap)$/.test(name)

@@ -3,28 +3,36 @@
  * decides what to do about it (`replication/damaged-replicas.ts`).
  */
 
-import type { DiskError } from '../../world/disk.ts'
+import { DiskError } from '../../world/disk.ts'
 import { asDiskError } from './files.ts'
+import { KeptRecords } from './kept-records.ts'
 import type { Doubt, LogParts } from './log-parts.ts'
+import type { OffsetRange } from './range-files.ts'
 import { describeDamage } from './segments/damage.ts'
 import { inspect } from './segments/inspection.ts'
 import type { Segment } from './segments/segment.ts'
+import { UndecidedOffsets } from './undecided-offsets.ts'
 
 export const DAMAGE_ADVICE = 'see "A damaged log" in docs/running/recovery.md'
 
 type Done<Result> = (error: DiskError | undefined, result: Result) => void
 
 export class LogDamage {
+  readonly undecided: UndecidedOffsets
+  readonly kept: KeptRecords
   readonly #parts: LogParts
   readonly #startOffset: () => number
   #doubt: Doubt | undefined
   /** The positions of the damage that has been logged. */
   readonly #reported = new WeakMap<Segment, Set<number>>()
+  readonly #reportedRanges = new WeakSet<OffsetRange>()
   #listener: () => void = () => undefined
 
   constructor(parts: LogParts, startOffset: () => number) {
     this.#parts = parts
     this.#startOffset = startOffset
+    this.undecided = parts.undecided ?? new UndecidedOffsets(parts.world, parts.directory)
+    this.kept = parts.kept ?? new KeptRecords(parts.world, parts.directory)
     if (parts.doubt !== undefined) this.doubt(parts.doubt)
     this.report()
   }
@@ -32,7 +40,7 @@ export class LogDamage {
   /** The first offset that cannot be read or trusted, or undefined if no damage is known. */
   get from(): number | undefined {
     const start = this.#startOffset()
-    let from = this.#doubt?.from ?? Infinity
+    let from = Math.min(this.#doubt?.from ?? Infinity, this.undecided.firstFrom(start))
     for (const { damage } of this.#parts.segments) {
       from = Math.min(from, damage.find(({ header }) => header.lastOffset >= start)?.header.baseOffset ?? Infinity)
     }
@@ -68,6 +76,23 @@ export class LogDamage {
         this.#found(damage.header.baseOffset, describeDamage(segment.file.path, damage))
       }
     }
+    for (const range of this.undecided.ranges) {
+      if (this.#reportedRanges.has(range)) continue
+      this.#reportedRanges.add(range)
+      this.#found(range.from, this.#describe(range))
+    }
+  }
+
+  /** The error for a reader that needs the outcomes of the transactions in `[fromOffset, endOffset)`, unless they are known. */
+  failureOfOutcomes(fromOffset: number, endOffset: number): DiskError | undefined {
+    const start = Math.max(fromOffset, this.#startOffset())
+    const range = this.undecided.ranges.find(({ from, until }) => from < endOffset && start < until)
+    return range && new DiskError('CORRUPT', this.#parts.directory, this.#describe(range))
+  }
+
+  #describe({ from, until }: OffsetRange): string {
+    const cause = `the damage at offset ${until} may hide the marker of a transaction`
+    return `${this.#parts.directory} cannot be read with read_committed from offset ${from} to ${until - 1}, because ${cause}`
   }
 
   /** Runs a read. If it meets something wrong, the segment is inspected and the read runs once more, since it may need only intact batches. */

@@ -5,10 +5,12 @@ import { promised } from '../../world/promises.ts'
 import type { World } from '../../world/world.ts'
 import { isCompacted, type LogConfig } from '../config/topic-settings.ts'
 import type { Observer } from '../observe/observer.ts'
+import type { KeptRecords } from './kept-records.ts'
 import type { LeaderEpochs } from './leader-epochs.ts'
 import type { ProducerState } from './producers/producer-state.ts'
 import type { LogRules } from './rules.ts'
 import type { Segment } from './segments/segment.ts'
+import type { UndecidedOffsets } from './undecided-offsets.ts'
 
 /** Damage that leaves the records readable. */
 export interface Doubt {
@@ -40,6 +42,9 @@ export interface LogParts {
   /** Whether its offsets may have gaps, whatever its settings and the cleaner's checkpoint say. Default: false. */
   readonly mayHaveGaps?: boolean
   readonly doubt?: Doubt | undefined
+  /** What a load has found. Default: nothing. */
+  readonly undecided?: UndecidedOffsets
+  readonly kept?: KeptRecords
   /** Files written and not synced yet, for the first flush to sync and close. */
   readonly unsynced?: readonly DiskFile[]
   /** Called after a disk failure that makes the log directory unusable. */

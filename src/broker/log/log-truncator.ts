@@ -11,6 +11,8 @@ import type { LogCompaction } from './log-compaction.ts'
 import type { LogDamage } from './log-damage.ts'
 import type { LogFlusher } from './log-flusher.ts'
 import { type LogParts, persistCheckpoints } from './log-parts.ts'
+import type { RangeFile } from './range-files.ts'
+import { describeStray, type SavedKind, saveEnd, saveWhole } from './saved-records.ts'
 import type { Segment } from './segments/segment.ts'
 import { type Cut, cutSegments, findCut, prepareCut, settleCut, type Truncated } from './truncation.ts'
 
@@ -48,13 +50,13 @@ export class LogTruncator {
     return this.#startBeforeRestart
   }
 
-  truncate(endOffset: number): Promise<void> {
-    this.#latest = this.#truncate(endOffset)
+  truncate(endOffset: number, saveAs?: SavedKind): Promise<void> {
+    this.#latest = this.#truncate(endOffset, saveAs)
     return this.#latest
   }
 
-  beginAt(offset: number): Promise<void> {
-    this.#latest = this.#beginAt(offset)
+  beginAt(offset: number, saveAs?: SavedKind): Promise<void> {
+    this.#latest = this.#beginAt(offset, saveAs)
     return this.#latest
   }
 
@@ -62,7 +64,7 @@ export class LogTruncator {
     return this.#parts.segments.at(-1)!.endOffset
   }
 
-  async #truncate(endOffset: number): Promise<void> {
+  async #truncate(endOffset: number, saveAs: SavedKind | undefined): Promise<void> {
     assert(endOffset >= this.#log.startOffset(), 'a truncation ends at or above the start')
     assert(this.#log.access.isOpen, 'only one truncation runs at a time')
     if (endOffset >= this.#endOffset) {
@@ -70,15 +72,13 @@ export class LogTruncator {
       return
     }
     await this.#log.access.whileTruncating('interrupt', async () => {
-      const parts = { ...this.#parts, startOffset: this.#log.startOffset() }
+      const parts = this.#truncated(this.#log.startOffset())
       const cut = await findCut(parts, endOffset).finally(() => this.#log.damage.report())
+      if (saveAs !== undefined) await this.#saveEnd(cut, saveAs)
       await this.#lowerRecoveryPoint(cut.endOffset)
       const isTraced = parts.observer.watching && parts.producers.hasTransactions
-      await this.#cutAt(parts, cut, {
-        type: 'LogTruncated',
-        partition: this.#parts.directory,
-        endOffset: cut.endOffset,
-      })
+      const event = { type: 'LogTruncated', partition: parts.directory, endOffset: cut.endOffset } as const
+      await this.#cutAt(parts, cut, event, saveAs)
       if (!isTraced) return
       const { openProducerIds } = parts.producers
       parts.observer.tell({ type: 'TransactionsRebuilt', partition: parts.directory, openProducerIds })
@@ -86,9 +86,9 @@ export class LogTruncator {
     this.#log.changed()
   }
 
-  async #beginAt(offset: number): Promise<void> {
+  async #beginAt(offset: number, saveAs: SavedKind | undefined): Promise<void> {
     const cutAt = Math.max(offset, this.#log.startOffset())
-    if (cutAt < this.#endOffset) await this.#truncate(cutAt)
+    if (cutAt < this.#endOffset) await this.#truncate(cutAt, saveAs)
     assert(this.#log.access.isOpen, 'a log restarts only when it is idle')
     // The old segments need no flush, but the restart cannot be durable before the log's directory and topic id are.
     const flushes = this.#log.flusher.isDirectoryDurable ? 'interrupt' : 'hold'
@@ -100,7 +100,7 @@ export class LogTruncator {
         await this.#lowerRecoveryPoint(Math.min(offset, this.#log.startOffset()))
       const cut = { endOffset: offset, kept: undefined, isRestart: true }
       const event = { type: 'LogBegunAnew', partition: this.#parts.directory, offset } as const
-      await this.#cutAt({ ...this.#parts, startOffset: offset }, cut, event)
+      await this.#cutAt(this.#truncated(offset), cut, event)
       assert(this.#parts.producers.size === 0, 'a log that restarts forgets its producers')
       this.#log.flusher.restarted()
       this.#startBeforeRestart = undefined
@@ -108,6 +108,36 @@ export class LogTruncator {
     this.#log.changed()
     // Otherwise the next start would conclude that the log has lost its first segments, or apply the old start offset.
     if (cutAt > 0) await whenThereIsRoom(this.#parts.world, () => persistCheckpoints(this.#parts))
+  }
+
+  #truncated(startOffset: number): Truncated & LogParts {
+    return { ...this.#parts, startOffset, undecided: this.#log.damage.undecided }
+  }
+
+  /** @throws {DiskError} with the log unchanged. A failed write fails the log directory, unless the disk is only full. */
+  async #saveEnd({ kept, endOffset }: Cut, kind: SavedKind): Promise<void> {
+    if (kept === undefined || kept.position === kept.segment.bytes) return
+    const { segment, position } = kept
+    try {
+      const end = { position, from: endOffset, until: segment.endOffset }
+      this.#saved(await saveEnd(this.#parts.world, segment, end, kind), kind)
+    } catch (error) {
+      throw asDiskError(error).path === segment.file.path ? error : this.#log.access.failedWith(error)
+    }
+  }
+
+  async #saveLaterSegments({ kept }: Cut, kind: SavedKind): Promise<void> {
+    const { world, segments } = this.#parts
+    const later = segments.slice(kept === undefined ? 0 : segments.indexOf(kept.segment) + 1)
+    for (const segment of later.toReversed()) {
+      if (segment.bytes > 0) this.#saved(await whenThereIsRoom(world, () => saveWhole(world, segment, kind)), kind)
+    }
+  }
+
+  #saved(file: RangeFile, kind: SavedKind): void {
+    const { observer, directory } = this.#parts
+    if (kind === 'kept') this.#log.damage.kept.add(file)
+    else observer.info(describeStray(directory, file))
   }
 
   /** Must precede a truncation, because the next start trusts everything below the persisted recovery point. */
@@ -128,11 +158,12 @@ export class LogTruncator {
     this.#log.restartedAt(offset)
   }
 
-  async #cutAt(parts: Truncated, cut: Cut, event: BrokerEvent): Promise<void> {
+  async #cutAt(parts: Truncated, cut: Cut, event: BrokerEvent, saveAs?: SavedKind): Promise<void> {
     const { observer } = this.#parts
     try {
       // Trace first: from here on, a crash may either remove or keep the truncated records.
       if (observer.watching) observer.tell(event)
+      if (saveAs !== undefined) await this.#saveLaterSegments(cut, saveAs)
       let last: Segment
       try {
         last = prepareCut(parts, cut)

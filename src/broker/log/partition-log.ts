@@ -17,6 +17,7 @@ import { assert } from '../../world/assert.ts'
 import type { DiskError } from '../../world/disk.ts'
 import { promised } from '../../world/promises.ts'
 import type { LogConfig } from '../config/topic-settings.ts'
+import { asDiskError } from './files.ts'
 import type { LeaderEpochs } from './leader-epochs.ts'
 import { LogAccess } from './log-access.ts'
 import { type AppendResult, LogAppender, type WriteResult } from './log-appender.ts'
@@ -28,6 +29,7 @@ import { LogTruncator } from './log-truncator.ts'
 import { type AbortedDone, findAborted } from './producers/aborted-transactions.ts'
 import type { ProducerState } from './producers/producer-state.ts'
 import type { TransactionMarker } from './producers/transaction-marker.ts'
+import type { SavedKind } from './saved-records.ts'
 import { type LogRead, type LogSource, type ReadDone, readLog } from './segments/log-read.ts'
 import { retainedStart, whyDeleted } from './segments/retention.ts'
 import type { Segment } from './segments/segment.ts'
@@ -228,9 +230,11 @@ export class PartitionLog {
 
   /**
    * Finds the aborted transactions with records in `[fromOffset, endOffset)`, in marker order. The range must be below
-   * the last stable offset. `done` is called synchronously if nothing has to be read.
+   * the last stable offset. `done` is called synchronously if nothing has to be read. It fails if damage hides an outcome.
    */
   abortedTransactions(fromOffset: number, endOffset: number, done: AbortedDone): void {
+    const failure = this.damage.failureOfOutcomes(fromOffset, endOffset)
+    if (failure !== undefined) return done(failure, [])
     findAborted({ rules: this.#parts.rules, segments: this.segments, fromOffset, endOffset }, (error, aborted) => {
       if (error?.code === 'CORRUPT') this.damage.doubt({ from: this.#startOffset, reason: error.message })
       done(error, aborted)
@@ -271,6 +275,19 @@ export class PartitionLog {
     this.#flusher.flushTo(this.endOffset, done)
   }
 
+  /** Deletes the kept files whose offsets the log has again, intact and flushed. Starts a flush if that frees another one. */
+  releaseKept(): void {
+    const { kept, from = Infinity } = this.damage
+    if (!this.isOpen || kept.firstEnd > Math.min(this.endOffset, from)) return
+    if (kept.firstEnd > this.flushedEnd) return this.flush()
+    try {
+      kept.release(Math.min(this.flushedEnd, from))
+    } catch (error) {
+      // The next start finds the file again.
+      this.#parts.observer.warn(asDiskError(error).message, { cause: 'disk' })
+    }
+  }
+
   /** Calls `listener` after every flush, even if `flushedEnd` has not moved. */
   onFlushed(listener: () => void): void {
     this.#flusher.onFlushed(listener)
@@ -279,12 +296,13 @@ export class PartitionLog {
   /**
    * Truncates the log to `endOffset`, which must not be below the start offset. An offset inside a batch is lowered to
    * the batch's first offset, or to the log start. Resolves when the removal is durable; no append or other truncation
-   * may start before then. At or above the log end, it only drops a leader epoch without records.
+   * may start before then. At or above the log end, it only drops a leader epoch without records. With `saveAs`, the removed
+   * batches stay in files of that kind.
    * @throws {DiskError} with the log unchanged if the recovery point cannot be persisted, or if damage hides the offset. A
    * later failure fails the log directory.
    */
-  truncate(endOffset: number): Promise<void> {
-    return this.#truncator.truncate(endOffset)
+  truncate(endOffset: number, saveAs?: SavedKind): Promise<void> {
+    return this.#truncator.truncate(endOffset, saveAs)
   }
 
   /**
@@ -292,8 +310,8 @@ export class PartitionLog {
    * Records from that offset on are truncated first. Resolves when the removal is durable. @throws {DiskError} as
    * `truncate` does.
    */
-  beginAt(offset: number): Promise<void> {
-    return this.#truncator.beginAt(offset)
+  beginAt(offset: number, saveAs?: SavedKind): Promise<void> {
+    return this.#truncator.beginAt(offset, saveAs)
   }
 
   /**

@@ -155,6 +155,11 @@ export interface LogRules extends LogOverrides {
    */
   readonly keepsRecordsAfterDamage: boolean
   /**
+   * Whether the outcome of a transaction is unknown if unreadable batches may hold its marker, unless an intact index has it.
+   * Otherwise the producer's next marker decides it, and `read_committed` consumers get aborted records or skip committed ones.
+   */
+  readonly guessesNoOutcome: boolean
+  /**
    * Whether a load notices that a flushed segment of a compacted log is missing. Its gap looks like one of the cleaner's, so readers would
    * skip the records without an error.
    */
@@ -249,6 +254,7 @@ export const logRules: LogRules = {
   reportsDamage: true,
   verifiesReads: true,
   keepsRecordsAfterDamage: true,
+  guessesNoOutcome: true,
   noticesLostSegments: true,
   isAhead: (segment, place) => segment.endOffset > place.offset,
   rereadsAfterRewrite: true,

@@ -26,6 +26,7 @@ import { recoverProducers } from './recovery/producer-recovery.ts'
 import type { LogRules } from './rules.ts'
 import { walkSegment } from './segments/log-walk.ts'
 import { Segment, type SegmentConfig } from './segments/segment.ts'
+import type { UndecidedOffsets } from './undecided-offsets.ts'
 
 /** The parts of a log that a truncation changes. */
 export interface Truncated {
@@ -38,6 +39,7 @@ export interface Truncated {
   readonly startOffset: number
   readonly epochs: LeaderEpochs
   readonly producers: ProducerState
+  readonly undecided: UndecidedOffsets
 }
 
 /** The point at which a log is truncated. */
@@ -106,7 +108,7 @@ export function cutSegments({ world, segments, epochs }: Truncated, { endOffset,
 
 /** Rebuilds the state that depended on the removed batches, and makes the truncation durable. @throws {DiskError} */
 export async function settleCut(truncated: Truncated, { endOffset }: Cut): Promise<void> {
-  const { world, rules, directory, segments, epochs, producers } = truncated
+  const { world, rules, directory, segments, epochs, producers, undecided, startOffset } = truncated
   const recovered = await recoverProducers({
     world,
     rules,
@@ -116,10 +118,12 @@ export async function settleCut(truncated: Truncated, { endOffset }: Cut): Promi
     areSnapshotsWhole: true,
   })
   producers.truncated(recovered.producers.entries(), endOffset)
+  undecided.add(recovered.producers.undecided)
   producers.noteActive(world.clock.wallMs())
   const last = segments.at(-1)!
   await last.transactions.truncate(world, endOffset)
   await syncFile(world, last.file)
   await syncDirectory(world, directory)
   await whenThereIsRoom(world, () => writeEpochs(world, directory, epochs))
+  await whenThereIsRoom(world, () => undecided.settle(startOffset, endOffset))
 }

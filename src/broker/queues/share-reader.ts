@@ -57,7 +57,7 @@ export class ShareReader {
   read(offset: number, { maxBytes, atLeastOne }: ByteLimit, done: (read: ReadBatches | ErrorCode) => void): void {
     const { log } = this.#partition
     const { reader } = this.#settings()
-    const upTo = this.#partition.readableEnd(reader)
+    const upTo = this.#partition.endOfRead(reader, offset)
     assert(offset < upTo, 'a read starts at a readable offset')
     const wasRewritten = log.watchRewrites(offset)
     const finish = (error: DiskError | undefined, read: ReadBatches): void => {

@@ -7,6 +7,8 @@
  * the ISR and from the eligible leaders, and never elects it. The mark is in the metadata, so a crash during the repair forgets
  * nothing, and each step follows from the image and the log.
  *
+ * The truncated records are kept until their copies are flushed, and fill in where the leader is damaged too (`kept-batches.ts`).
+ *
  * If no other replica may lead, a damaged one stays in service and serves what it can. Its log has kept its end, so its followers keep
  * their records, and the first that is in sync takes over. Only a replica that has lost its whole log stays withdrawn even then.
  */
@@ -36,7 +38,7 @@ type Move = readonly [partition: PartitionImage, directory: Uuid]
 
 export class DamagedReplicas {
   readonly #options: DamagedReplicasOptions
-  /** The replicas that are damaged or withdrawn, each with the last line that was logged about it. */
+  /** The replicas that are damaged, are withdrawn or have kept records, each with the last line that was logged about it. */
   readonly #watched = new Map<Partition, string>()
   #timer: Timer | undefined
   #isAsking = false
@@ -50,7 +52,7 @@ export class DamagedReplicas {
   look(partition: Partition): void {
     const state = this.#stateOf(partition)
     if (this.#isStopped || state === undefined || this.#watched.has(partition)) return
-    if (!this.#isWithdrawn(state) && !this.#isDamaged(partition)) return
+    if (!this.#needsWork(partition, state)) return
     this.#watched.set(partition, '')
     this.#schedule(0)
   }
@@ -106,15 +108,16 @@ export class DamagedReplicas {
 
   #repair(partition: Partition): void {
     const state = this.#stateOf(partition)
-    if (state === undefined || partition.isRemoved || !(this.#isWithdrawn(state) || this.#isDamaged(partition))) {
+    if (state === undefined || partition.isRemoved || !this.#needsWork(partition, state)) {
       if (state !== undefined && !partition.isRemoved)
         this.#options.observer.info(`${partition.log.directory} is in service again`)
       return void this.#watched.delete(partition)
     }
     const { asFollower, log } = partition
     const { from } = log.damage
+    log.releaseKept()
     if (!this.#isWithdrawn(state)) {
-      if (!this.#hasOtherCandidate(state))
+      if (this.#isDamaged(partition) && !this.#hasOtherCandidate(state))
         this.#say(partition, 'is damaged, but stays in service, because no other replica is in sync')
     } else if (this.#isLastAndEmpty(partition, state)) {
       this.#say(
@@ -179,6 +182,10 @@ export class DamagedReplicas {
   #stateOf({ topicId, index }: Pick<PartitionImage, 'topicId' | 'index'>): PartitionImage | undefined {
     const state = this.#options.image.topicById(topicId)?.partitions[index]
     return state?.replicas.includes(this.#options.nodeId) ? state : undefined
+  }
+
+  #needsWork(partition: Partition, state: PartitionImage): boolean {
+    return this.#isWithdrawn(state) || this.#isDamaged(partition) || partition.log.damage.kept.firstEnd < Infinity
   }
 
   #isDamaged({ log }: Partition): boolean {

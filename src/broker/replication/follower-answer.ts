@@ -27,8 +27,12 @@ export type Taken =
   | { readonly kind: 'taken' }
   /** The leader does not have the offset, so the follower must request the leader's log range. */
   | { readonly kind: 'out-of-range' }
+  /** The leader has no intact batch at the follower's log end. */
+  | { readonly kind: 'unreadable'; readonly problem: string }
   /** Retry after a backoff. `problem` is logged, and is absent for transient errors. */
   | { readonly kind: 'failed'; readonly problem?: string }
+
+type Failure = { readonly kind: 'unreadable' | 'failed'; readonly problem: string }
 
 const taken: Taken = { kind: 'taken' }
 
@@ -55,7 +59,7 @@ export function takeAnswer(
   }
   if (code === errorCode.OFFSET_OUT_OF_RANGE) return { kind: 'out-of-range' }
   if (code === errorCode.CORRUPT_MESSAGE)
-    return { kind: 'failed', problem: `its leader's log is corrupt at offset ${asked.offset}` }
+    return { kind: 'unreadable', problem: `its leader's log is corrupt at offset ${asked.offset}` }
   if (code !== errorCode.NONE) return { kind: 'failed' }
   if (answer.divergingEpoch.endOffset >= 0) {
     if (rules.learnsWhileParted) partition.asFollower.learnFromLeader(answer.highWatermark, answer.logStartOffset)
@@ -71,8 +75,8 @@ export function takeAnswer(
     partition.asFollower.truncate({ beginAt: asked.offset })
     return taken
   }
-  const problem = appendAll(codecs, partition, asked, answer.records ?? new Uint8Array(0))
-  if (problem !== undefined) return { kind: 'failed', problem }
+  const failure = appendAll(codecs, partition, asked, answer.records ?? new Uint8Array(0))
+  if (failure !== undefined) return failure
   partition.asFollower.learnFromLeader(answer.highWatermark, answer.logStartOffset)
   return taken
 }
@@ -95,35 +99,45 @@ function truncate(rules: ReplicationRules, partition: Partition, leader: EpochEn
   partition.asFollower.truncateTo(endOffset)
 }
 
-/** Appends the batches until one fails, and returns the reason for that failure. */
-function appendAll(
+/** Appends the batches until one fails, and returns that failure. */
+export function appendAll(
   codecs: Codecs,
   partition: Partition,
   asked: FetchPosition,
   records: Uint8Array,
-): string | undefined {
+): Failure | undefined {
   const { log } = partition
   for (let at = 0; at + BATCH_HEADER_BYTES <= records.length; at += batchBytes(records, at)) {
     const size = batchBytes(records, at)
     // The last batch may be incomplete.
     if (size > records.length - at) return undefined
     const damage = checkBatchFrame(records, at, at + size, codecs.crc32c)
-    if (damage !== undefined) return `its leader sent a corrupt batch at offset ${log.endOffset}: ${damage.message}`
+    if (damage !== undefined)
+      return {
+        kind: 'unreadable',
+        problem: `its leader sent a corrupt batch at offset ${log.endOffset}: ${damage.message}`,
+      }
     // The batch is from a later leader epoch, whose log may differ from the one this fetch was validated against.
     if (batchLeaderEpoch(records, at) > asked.leaderEpoch) return undefined
     const baseOffset = batchBaseOffset(records, at)
     if (baseOffset < log.endOffset) {
       // This log is empty, and its start offset, like the leader's, is inside this batch.
       if (log.startOffset < log.endOffset || batchLastOffset(records, at) < log.endOffset) {
-        return `its leader sent a batch that starts at offset ${baseOffset}, but the log ends at ${log.endOffset}`
+        return failedWith({
+          message: `its leader sent a batch that starts at offset ${baseOffset}, but the log ends at ${log.endOffset}`,
+        })
       }
       partition.asFollower.truncate({ beginAt: baseOffset, first: records.slice(at, at + size) })
       return undefined
     }
     // The batch is fetched again once recovery would accept the gap before it.
-    if (baseOffset > log.endOffset && log.gapNote !== 'recorded') return log.prepareGap()?.message
+    if (baseOffset > log.endOffset && log.gapNote !== 'recorded') return failedWith(log.prepareGap())
     const error = partition.asFollower.append(records.subarray(at, at + size))
-    if (error !== undefined) return error.message
+    if (error !== undefined) return failedWith(error)
   }
   return undefined
+}
+
+function failedWith(error: { readonly message: string } | undefined): Failure | undefined {
+  return error && { kind: 'failed', problem: error.message }
 }

@@ -10,6 +10,7 @@ import { assert } from '../../world/assert.ts'
 import { DiskError } from '../../world/disk.ts'
 import { retryPauseUs } from '../../world/sizes.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
+import type { SavedKind } from '../log/saved-records.ts'
 import type { Assignment } from './leader-role.ts'
 import type { PartitionSurroundings } from './partition-surroundings.ts'
 
@@ -17,7 +18,13 @@ import type { PartitionSurroundings } from './partition-surroundings.ts'
 const RETRY_US = 1_000_000
 
 /** The new end of the log, or the offset at which it restarts with an optional first batch. */
-export type Truncation = { readonly endOffset: number } | { readonly beginAt: number; readonly first?: Uint8Array }
+export type Truncation = (
+  | { readonly endOffset: number }
+  | { readonly beginAt: number; readonly first?: Uint8Array }
+) & {
+  /** The kind of file in which the removed batches stay. Default: they are deleted. */
+  readonly saveAs?: SavedKind | undefined
+}
 
 /** What arrived during a truncation. */
 export interface Postponed {
@@ -62,7 +69,9 @@ export class FollowerTruncation {
       if ('first' in truncation && isCurrent) log.appendReplicated(truncation.first)
       end()
     }
-    const running = 'beginAt' in truncation ? log.beginAt(truncation.beginAt) : log.truncate(truncation.endOffset)
+    const { saveAs } = truncation
+    const running =
+      'beginAt' in truncation ? log.beginAt(truncation.beginAt, saveAs) : log.truncate(truncation.endOffset, saveAs)
     promises.whenSettled(running, succeeded, (error) => {
       if (!(error instanceof DiskError)) throw error
       clock.setTimer(retryPauseUs(this.#services, RETRY_US), end)

@@ -19,9 +19,11 @@ import { groupBy } from '../../world/maps.ts'
 import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
+import { asDiskError } from '../log/files.ts'
 import type { Observer } from '../observe/observer.ts'
-import { takeAnswer } from './follower-answer.ts'
+import { appendAll, takeAnswer } from './follower-answer.ts'
 import { FollowerSession, type SessionRequest, type SessionTarget } from './follower-session.ts'
+import { findKeptBatches } from './kept-batches.ts'
 import { askRange } from './leader-range.ts'
 import type { Partition } from './partition.ts'
 import type { FetchPosition, ReplicationRules } from './rules.ts'
@@ -52,6 +54,8 @@ interface Followed {
   lag: number
   /** The log start offset in the last request. */
   sentStart: number
+  /** The last problem that was logged, and when it may be logged again. */
+  logged?: { readonly problem: string; readonly untilUs: number }
 }
 
 /** One partition's position in a request. */
@@ -68,6 +72,8 @@ const SESSION_ERRORS: readonly number[] = [
 ]
 /** The backoff of a throttled partition. */
 const THROTTLED_US = 500_000
+/** A problem that lasts is logged once in this time. */
+const REPEAT_US = 60_000_000
 const NO_SESSION = { sessionId: 0, sessionEpoch: -1, forgotten: [] }
 
 export class LeaderFetcher {
@@ -257,6 +263,7 @@ export class LeaderFetcher {
         this.#options.throttle.copied(partition, answer.records?.length ?? 0)
         one.followed.lag = answer.highWatermark - partition.log.endOffset
         if (taken.kind === 'out-of-range') this.#settleRange(one)
+        else if (taken.kind === 'unreadable') this.#useKeptBatches(one.followed, taken.problem)
         else if (taken.kind === 'failed') this.#pause(one.followed, taken.problem)
       }
     }
@@ -285,15 +292,49 @@ export class LeaderFetcher {
     })
   }
 
-  #pause(followed: Followed, problem?: string): void {
-    const { world, settings, observer } = this.#options
-    const pauseMs = settings.value('replica.fetch.backoff.ms')
-    followed.readyUs = world.clock.monotonicUs() + pauseMs * 1000
-    if (problem === undefined) return
-    observer.error(
-      `${followed.partition.log.directory} cannot replicate from broker ${this.#leaderId}: ${problem}; retrying in ${pauseMs} ms`,
-      { cause: 'disk', partition: followed.partition.log.directory },
+  /** Goes past damage in the leader's log, if this replica has kept the batches there. */
+  #useKeptBatches(followed: Followed, problem: string): void {
+    const { world, rules, nodeId, peersBeside, addressOf } = this.#options
+    const { partition } = followed
+    const position = partition.asFollower.fetchPosition
+    const address = addressOf(this.#leaderId)
+    if (position === undefined || address === undefined || !partition.log.damage.kept.mayRead(position.offset))
+      return this.#pause(followed, problem)
+    this.#pause(followed)
+    const take = (batches: Uint8Array | undefined): void => {
+      const now = partition.asFollower.fetchPosition
+      if (now === undefined || !rules.isAnswerTo(position, now) || !this.follows(partition)) return
+      if (batches === undefined) return this.#log(followed, problem)
+      const failure = appendAll(world.codecs, partition, position, batches)
+      if (failure !== undefined) return this.#log(followed, failure.problem)
+      followed.readyUs = 0
+      this.#options.settled()
+      this.#wake()
+    }
+    const question = { peers: peersBeside, address, nodeId, timeoutMs: this.#timeoutMs }
+    world.promises.mark()
+    world.promises.whenSettled(findKeptBatches(world, question, partition, position), take, (error) =>
+      this.#log(followed, `${problem}, and ${asDiskError(error).message}`),
     )
+  }
+
+  #pause(followed: Followed, problem?: string): void {
+    const { world, settings } = this.#options
+    followed.readyUs = world.clock.monotonicUs() + settings.value('replica.fetch.backoff.ms') * 1000
+    if (problem !== undefined) this.#log(followed, problem)
+  }
+
+  #log(followed: Followed, problem: string): void {
+    const { world, settings, observer } = this.#options
+    const nowUs = world.clock.monotonicUs()
+    if (followed.logged?.problem === problem && nowUs < followed.logged.untilUs) return
+    followed.logged = { problem, untilUs: nowUs + REPEAT_US }
+    const { directory: partition } = followed.partition.log
+    const retry = `retrying every ${settings.value('replica.fetch.backoff.ms')} ms`
+    observer.error(`${partition} cannot replicate from broker ${this.#leaderId}: ${problem}; ${retry}`, {
+      cause: 'disk',
+      partition,
+    })
   }
 
   get #timeoutMs(): number {

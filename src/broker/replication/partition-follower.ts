@@ -22,6 +22,10 @@ export class PartitionFollower {
   readonly #loadedStart: number
   /** The offset of the latest deletion while it is in progress, and otherwise 0. */
   #deletingBelow = 0
+  /** Whether the high watermark is still the checkpointed one, which may be seconds too old. */
+  #isHighWatermarkOld = true
+  /** Whether the ISR has had fewer than two members meanwhile, so that no other replica vouches for the leader's log. */
+  #wasLeaderAlone = false
 
   /** `resume` applies the metadata that has waited for a truncation. */
   constructor(around: ReplicaOptions, state: ReplicaState, resume: (assignment: Assignment) => void) {
@@ -34,8 +38,9 @@ export class PartitionFollower {
   }
 
   /** Applies metadata that names another leader, or none. */
-  follow({ leader: leaderId, leaderEpoch: epoch }: Assignment): void {
+  follow({ leader: leaderId, leaderEpoch: epoch, isr }: Assignment): void {
     const state = this.#state
+    this.#wasLeaderAlone ||= isr.length < 2
     if (state.role.kind === 'follower' && !this.#around.rules.isNewLeader(state.role, { leaderId, epoch })) return
     state.role = { kind: 'follower', leaderId, epoch }
     state.traceRole()
@@ -112,6 +117,7 @@ export class PartitionFollower {
       logStartOffset: Math.max(logStartOffset, role.reported?.logStartOffset ?? 0),
     }
     this.#state.role = { ...role, reported }
+    this.#isHighWatermarkOld = false
     this.#applyReported()
   }
 
@@ -140,12 +146,15 @@ export class PartitionFollower {
     })
   }
 
-  /** Removes the records from an offset on, so that they are copied again. The replica must not be electable. */
+  /** Moves the records from an offset on out of the log, so that they are copied again. The replica must not be electable. */
   discardFrom(offset: number): void {
-    this.truncate({ endOffset: offset })
+    this.truncate({ endOffset: offset, saveAs: this.#around.rules.keepsRecordsUntilReplaced ? 'kept' : undefined })
   }
 
-  /** Truncates the log to an offset, as its leader demands. If that is below the start offset, the log restarts empty there. */
+  /**
+   * Truncates the log to an offset, as its leader demands. If that is below the start offset, the log restarts empty there. Records
+   * that may have been committed are saved first, because the leader has lost them.
+   */
   truncateTo(endOffset: number): void {
     const { highWatermark } = this.#state
     const { directory: partition, startOffset } = this.#log
@@ -156,7 +165,8 @@ export class PartitionFollower {
         { cause: 'loss', partition },
       )
     }
-    this.truncate(endOffset >= this.#log.startOffset ? { endOffset } : { beginAt: endOffset })
+    const saveAs = from < highWatermark || (this.#isHighWatermarkOld && this.#wasLeaderAlone) ? 'stray' : undefined
+    this.truncate(endOffset >= startOffset ? { endOffset, saveAs } : { beginAt: endOffset, saveAs })
   }
 
   /**

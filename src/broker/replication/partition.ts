@@ -140,6 +140,12 @@ export class Partition {
     return reader === 'committed' ? this.log.lastStableOffset(highWatermark) : highWatermark
   }
 
+  /** The offset up to which one read from this offset may go. It ends before offsets at which the reader would get an error. */
+  endOfRead(reader: Reader, offset: number): number {
+    const undecided = reader === 'committed' ? this.log.damage.undecided.firstFrom(offset) : Infinity
+    return Math.min(this.readableEnd(reader), undecided > offset ? undecided : Infinity)
+  }
+
   /**
    * The error code for a request whose read has failed. Clients report corruption, and retry a storage error. So they get that if an
    * intact replica leads, or is about to.

@@ -140,6 +140,11 @@ export interface ReplicationRules {
    * nothing was lost until then, so the controller would elect it in place of an intact one. KIP-966, KIP-858.
    */
   readonly withdrawsDamagedReplicas: boolean
+  /**
+   * Whether a repair keeps the replica's own records until their replacement is flushed. The leader may be damaged at a later offset,
+   * and then these are the only intact copies.
+   */
+  readonly keepsRecordsUntilReplaced: boolean
   /** Overrides a leader's next high watermark, which must not be above `ownEnd`. */
   replicatedEnd?(role: LeaderRole, ownEnd: number, mayJoin: (id: number, progress: FollowerProgress) => boolean): number
   /** Overrides whether a follower may stay in the ISR. */
@@ -169,6 +174,7 @@ export const replicationRules: ReplicationRules = {
   learnsWhileParted: false,
   confirmedStart: (durableStart) => durableStart,
   withdrawsDamagedReplicas: true,
+  keepsRecordsUntilReplaced: true,
   isAnswerTo: (asked, now) =>
     asked.offset === now.offset &&
     asked.leaderEpoch === now.leaderEpoch &&

@@ -58,14 +58,24 @@ export class LogCheckpoints {
     return !this.#hasRecoveryPoints
   }
 
-  /** @throws {DiskError} */
-  async read(hasLogs: () => boolean): Promise<void> {
-    const hasRecoveryPoints = await this.#read(this.#recoveryPoints)
-    this.#hasRecoveryPoints = hasRecoveryPoints || !hasLogs()
-    if (!hasRecoveryPoints && this.#hasRecoveryPoints) await this.#recoveryPoints.begin()
+  /** Changes nothing. @throws {DiskError} */
+  async read(): Promise<void> {
+    this.#hasRecoveryPoints = await this.#read(this.#recoveryPoints)
     this.#hasStartOffsets = await this.#read(this.startOffsets)
     await this.#read(this.#cleanedOffsets)
     this.#allowForeignGaps()
+  }
+
+  /** Call it if the directory has no logs. @throws {DiskError} */
+  async beginEmpty(): Promise<void> {
+    if (!this.#hasRecoveryPoints) await this.#recoveryPoints.begin()
+    this.#hasRecoveryPoints = true
+  }
+
+  /** Whether samsa has written the recovery points that were read, so that no other broker has used the logs since. */
+  get areOwn(): boolean {
+    // Those that `beginEmpty` writes have no checksum.
+    return this.#recoveryPoints.wasVerified || (this.#hasRecoveryPoints && this.#unloaded.size === 0)
   }
 
   /**

@@ -34,6 +34,7 @@ import { LogCheckpoints } from './log-checkpoints.ts'
 import { LogRemoval, type LogRemovalOptions } from './log-removal.ts'
 import type { MetaProperties } from './meta-properties.ts'
 import { type IdentityOptions, openIdentity } from './node-identity.ts'
+import { refuseOldMessages } from './old-messages.ts'
 import { readTopicId, writeTopicId } from './partition-metadata.ts'
 import { ignoresCase } from './portable-disk.ts'
 
@@ -113,8 +114,12 @@ export class LogDirectory {
   async start(loadLogs: () => Promise<void>): Promise<void> {
     const { world, observer, rules, room } = this.#options
     observer.tell({ type: 'BrokerStarting', clean: this.#isClean })
+    await this.#checkpoints.read()
+    const names = this.#partitionNames()
+    for (const name of this.#checkpoints.areOwn ? [] : names)
+      await refuseOldMessages(world, name, this.#checkpoints.of(name).startOffset)
     await room?.open()
-    await this.#checkpoints.read(() => this.#partitionNames().length > 0)
+    if (names.length === 0) await this.#checkpoints.beginEmpty()
     for (const step of rules.startSteps) {
       if (step === 'remove-marker') removeMarker(world)
       else if (step === 'sync-log-directory') await syncDirectory(world, '')

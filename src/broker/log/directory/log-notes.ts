@@ -26,7 +26,7 @@ export interface LogNotes {
   readonly bytes: number
   /** Within `[from, until)`, each segment begins where the batches of the one before it end, and the batches reach `until`. */
   readonly adjacent: { readonly from: number; readonly until: number }
-  /** By the base offsets of the segments below the recovery point that have aborted transactions. */
+  /** By the base offsets of the segments that begin below the recovery point and have aborted transactions. */
   readonly abortedDigests: ReadonlyMap<number, number>
 }
 
@@ -47,9 +47,9 @@ export function* noteEntries(log: PartitionLog, isStopping: boolean): Generator<
     const from = afterGap?.baseOffset ?? 0
     if (from < log.certainEnd) yield [`#adjacent.${from}#${directory}`, log.certainEnd]
   }
-  for (const { baseOffset, endOffset, transactions } of segments) {
+  for (const { baseOffset, transactions } of segments) {
     const { digest } = transactions
-    if (digest > 0 && endOffset <= recoveryPoint) yield [`#aborted.${baseOffset}#${directory}`, digest]
+    if (digest > 0 && baseOffset < recoveryPoint) yield [`#aborted.${baseOffset}#${directory}`, digest]
   }
 }
 

@@ -14,7 +14,9 @@
 import type { EndTxnMarker } from '../../../protocol/control-records.ts'
 import { type BatchHeader, isSequenceRewound, NONE, REMEMBERED_BATCHES } from '../../../protocol/record-batch.ts'
 import { assert } from '../../../world/assert.ts'
+import type { OffsetRange } from '../range-files.ts'
 import type { LogRules } from '../rules.ts'
+import { isUnknown } from '../segments/damage.ts'
 import type { TransactionEntry } from '../segments/transaction-index.ts'
 import { OpenTransactions, type TransactionSpan } from './open-transactions.ts'
 import type { BatchMetadata, ProducerEntry, SequenceRange } from './producer-entry.ts'
@@ -52,6 +54,8 @@ const outOfOrder: SequenceVerdict = { kind: 'refused', error: 'OUT_OF_ORDER_SEQU
 
 export class ProducerState {
   readonly verifications: Verifications
+  /** Each reaches from the oldest open transaction to unreadable batches that `remember` has met. */
+  readonly undecided: OffsetRange[] = []
   readonly #rules: LogRules
   readonly #entries = new Map<number, MutableEntry>()
   readonly #transactions = new OpenTransactions()
@@ -167,6 +171,7 @@ export class ProducerState {
    */
   remember(header: BatchHeader, marker?: EndTxnMarker, transactionVersion = 0): void {
     const { producerId, producerEpoch, baseOffset, isControl } = header
+    if (isUnknown(header)) return this.#giveUpTransactions(baseOffset)
     if (producerId < 0 || (isControl && marker === undefined)) return
     const entry = this.#entryOf(header)
     const isOpen = this.#transactions.firstOffsetOf(producerId) !== undefined
@@ -262,6 +267,17 @@ export class ProducerState {
     }
     this.#transactions.check(endOffset, this.#entries)
     if (producerId === undefined) this.verifications.check()
+  }
+
+  /**
+   * The batches at this offset cannot be read, and may have ended any open transaction. If one stayed open, the next marker of its
+   * producer would decide it, or readers would wait for it forever.
+   */
+  #giveUpTransactions(offset: number): void {
+    const from = this.#transactions.firstExcept(NONE)
+    if (from === undefined || !this.#rules.guessesNoOutcome) return
+    if (from < offset) this.undecided.push({ from, until: offset })
+    this.#transactions.restore([], offset)
   }
 
   /** Checks the first batch of a producer that has no state here. */

@@ -4,7 +4,7 @@
  * The indexes of a flushed segment are trusted at startup, and a partial one looks like a complete one: a short
  * transaction index would show aborted records to `read_committed` consumers. So an empty marker file exists in the
  * partition's directory from before such an index is changed until it is durable. A start that finds the marker removes
- * all indexes and builds them again. Kafka ignores the file.
+ * the offset and time indexes, so that all indexes are built again. Kafka ignores the file.
  */
 
 import type { World } from '../../../world/world.ts'
@@ -22,13 +22,17 @@ export class IndexRebuild {
     this.#directory = directory
   }
 
-  /** Removes all indexes from the disk and from `files` if an earlier rebuild was interrupted. @throws {DiskError} */
+  /**
+   * Removes the indexes from the disk and from `files` if an earlier rebuild was interrupted. Those of transactions stay until they are
+   * rebuilt, because damage may have left them as the only record of a marker. @throws {DiskError}
+   */
   async discardInterrupted(files: Set<string>): Promise<void> {
     if (!files.has(MARKER)) return
     // After a kill, the marker may exist only in the page cache.
     await this.begin()
     for (const name of files) {
-      if (!parseOffsetFileName(name)?.kind.endsWith('index')) continue
+      const kind = parseOffsetFileName(name)?.kind
+      if (kind !== 'index' && kind !== 'timeindex') continue
       this.#world.disk.remove(joinPath(this.#directory, name))
       files.delete(name)
     }

@@ -2,7 +2,18 @@
 
 import type { World } from '../../../world/world.ts'
 import type { Observer } from '../../observe/observer.ts'
-import { isLeftover, joinPath, offsetFileName, parseOffsetFileName, STRAY_ADVICE } from '../files.ts'
+import {
+  asDiskError,
+  isLeftover,
+  joinPath,
+  offsetFileName,
+  parseOffsetFileName,
+  STRAY_ADVICE,
+  unusedName,
+} from '../files.ts'
+import { describeStray, saveEnd } from '../saved-records.ts'
+import type { Segment } from '../segments/segment.ts'
+import { findBatchAfter } from '../segments/survey.ts'
 import { finishSwap, isSwapped } from './swap-recovery.ts'
 
 export interface LogFilesOptions {
@@ -66,11 +77,32 @@ export class LogFiles {
     const { world, observer, directory } = this.#options
     const name = offsetFileName(base, 'log')
     const path = joinPath(directory, name)
-    let stray = `${name}.stray`
-    for (let count = 1; this.names.has(stray); count++) stray = `${name}.${count}.stray`
+    const stray = unusedName(
+      name,
+      'stray',
+      world.disk.list(directory).map((entry) => entry.name),
+    )
     world.disk.rename(path, joinPath(directory, stray))
     const message = `${path} is not loaded, because the records before it are missing; renamed to ${stray}; ${STRAY_ADVICE}`
     observer.warn(message, { cause: 'crash', partition: directory })
+  }
+
+  /** Saves the valid batches after the torn one at this position, unless the disk is full. @throws {DiskError} */
+  async setEndAside(segment: Segment, position: number): Promise<void> {
+    const { world, observer, directory } = this.#options
+    const next = await findBatchAfter(world, segment, { position, offset: segment.endOffset })
+    if (next === undefined) return
+    try {
+      const saved = await saveEnd(
+        world,
+        segment,
+        { position: next.position, from: next.offset, until: Infinity },
+        'stray',
+      )
+      observer.warn(describeStray(directory, saved), { cause: 'crash', partition: directory })
+    } catch (error) {
+      if (asDiskError(error).code !== 'FULL') throw error
+    }
   }
 
   /** Whether the segment had its offset index and its time index when the load began. */

@@ -3,7 +3,7 @@
  *
  * After a clean shutdown, everything is trusted. Otherwise every segment that reaches past the recovery point is
  * recovered. The log ends at the first torn batch, or at a gap that a power loss has left. The rest is removed,
- * durably and before any append, so that a later crash cannot bring it back. A loaded log is durable to its end.
+ * durably and before any append, so that a later crash cannot bring it back; its valid batches stay in `.stray` files. A loaded log is durable to its end.
  *
  * What a power loss cannot explain is damage, and nothing is removed because of it: the log keeps its later batches, its start and
  * its end (`segments/survey.ts`, `lost-records.ts`).
@@ -22,16 +22,19 @@
  * `ProducerStateManager`.
  */
 
+import { METADATA_PARTITION } from '../../../protocol/constants.ts'
 import type { BatchHeader } from '../../../protocol/record-batch.ts'
 import { syncTopicId } from '../directory/partition-metadata.ts'
 import { readEpochs } from '../epoch-checkpoint.ts'
 import { GAPS_MARKER, offsetFileName, syncDirectory, syncFile } from '../files.ts'
+import { KeptRecords } from '../kept-records.ts'
 import { allowsGaps, type Doubt } from '../log-parts.ts'
 import { PartitionLog } from '../partition-log.ts'
 import { ProducerState } from '../producers/producer-state.ts'
 import { listSnapshots, removeStraySnapshots, syncSnapshot, tryWriteSnapshot } from '../producers/snapshot-files.ts'
 import type { Damage } from '../segments/damage.ts'
 import { Segment } from '../segments/segment.ts'
+import { UndecidedOffsets } from '../undecided-offsets.ts'
 import { EpochFinder } from './epoch-finder.ts'
 import { recoverEpochs } from './epoch-recovery.ts'
 import { IndexRebuild } from './index-rebuild.ts'
@@ -40,7 +43,7 @@ import { LogFiles } from './log-files.ts'
 import { LostRecords } from './lost-records.ts'
 import { recoverProducers } from './producer-recovery.ts'
 import { recoverSegment, type SegmentRecovery, trustSegment } from './segment-loader.ts'
-import { indexAborted } from './transaction-recovery.ts'
+import { TransactionRecovery } from './transaction-recovery.ts'
 
 /** @throws {DiskError} if a file cannot be read or synced. */
 export async function loadLog(options: LoadOptions): Promise<PartitionLog> {
@@ -52,8 +55,7 @@ class LogLoader {
   readonly #segments: Segment[] = []
   /** Segments with changes that may not be durable. */
   readonly #changed = new Set<Segment>()
-  /** Segments whose transaction index must be rebuilt. */
-  readonly #unindexed = new Set<Segment>()
+  readonly #transactions: TransactionRecovery
   readonly #rebuild: IndexRebuild
   /** The producer state derived from the recovered batches. */
   #foundProducers: ProducerState
@@ -71,6 +73,7 @@ class LogLoader {
     this.#rebuild = new IndexRebuild(options.world, options.directory)
     this.#files = new LogFiles(options)
     this.#lost = new LostRecords(options, this.#files)
+    this.#transactions = new TransactionRecovery(options, this.#files, this.#rebuild)
     this.#cleanedTo = options.cleanedTo
     this.#foundProducers = new ProducerState(options.rules)
   }
@@ -83,18 +86,7 @@ class LogLoader {
     const doubtedSize = await this.#loadFiles(finder, checkpointed?.[0]?.startOffset)
     const endOffset = this.#segments.at(-1)!.endOffset
     const startOffset = Math.min(Math.max(this.#options.startOffset, this.#segments[0]!.baseOffset), endOffset)
-    await this.#indexTransactions()
-    const isWalked = this.#recoveredFrom <= this.#segments[0]!.baseOffset
-    const { producers, removedSnapshots, snapshotOffset } = await recoverProducers({
-      world,
-      rules,
-      directory,
-      segments: this.#segments,
-      endOffset,
-      snapshots: this.#files.snapshots,
-      walked: isWalked ? this.#foundProducers : undefined,
-      areSnapshotsWhole: isClean,
-    })
+    const { producers, removedSnapshots, snapshotOffset, undecided } = await this.#loadProducers(startOffset, endOffset)
     const isSnapshotDue = producers.size > 0 && this.#mayForget(snapshotOffset)
     const newestSnapshot = isSnapshotDue && this.#takeSnapshot(endOffset, producers) ? endOffset : snapshotOffset
     const { epochs, doubt, isWritten, isStale } = await recoverEpochs({
@@ -145,6 +137,8 @@ class LogLoader {
       mayHaveGaps:
         this.#isCompacted || segments.some(({ baseOffset }, at) => at > 0 && segments[at - 1]!.endOffset < baseOffset),
       doubt: doubtedSize ?? doubt,
+      undecided,
+      kept: new KeptRecords(world, directory, this.#files.names),
     })
   }
 
@@ -182,15 +176,16 @@ class LogLoader {
       this.#segments.push(segment)
       const position = await (isTrusted ? this.#trust(segment, next) : this.#recover(segment, next, finder))
       const damage = this.#lost.after(segment, position, next)
-      if (damage === undefined) this.#cut(segment, position, next)
+      if (damage === undefined) await this.#cut(segment, position, next)
       else this.#keepLost(damage, next)
     }
     const last = this.#segments.at(-1)
     if (last === undefined || last.endOffset < startOffset) this.#beginAt(startOffset)
   }
 
-  #cut(segment: Segment, position: number, next = Infinity): void {
+  async #cut(segment: Segment, position: number, next = Infinity): Promise<void> {
     if (position === segment.bytes) return
+    if (this.#savesRemoved) await this.#files.setEndAside(segment, position)
     this.#truncatedBytes += segment.bytes - position
     this.#hasEnded ||= segment.endOffset < next
     segment.cut(position)
@@ -201,6 +196,7 @@ class LogLoader {
   #keepLost(damage: Damage, next?: number): void {
     const segment = this.#segments.at(-1)!
     segment.accountDamage(damage)
+    this.#foundProducers.remember(damage.header)
     if (next === undefined) this.#add(segment.endOffset)
   }
 
@@ -212,6 +208,11 @@ class LogLoader {
       segment.finish()
       if (segment.times.bytes !== bytes) this.#changed.add(segment)
     }
+  }
+
+  /** Damage may look like a torn write, and then the batches after it may be the last copies. The quorum needs no such copies. */
+  get #savesRemoved(): boolean {
+    return this.#options.directory !== METADATA_PARTITION
   }
 
   get #recoveryPoint(): number {
@@ -252,7 +253,7 @@ class LogLoader {
 
   /** `next` is the base offset of the next segment, if there is one. Returns the position after the last batch. */
   async #trust(segment: Segment, next: number | undefined): Promise<number> {
-    const { world, rules, observer, directory, recoveryPoint = -1, notes, isClean } = this.#options
+    const { world, rules, observer, directory, recoveryPoint = -1, notes } = this.#options
     // The last segment is trusted only after a clean shutdown, which checkpoints the log end as the recovery point.
     const knownEnd = next ?? (this.#isCompacted && notes === undefined ? -1 : recoveryPoint)
     const hasIndexes = this.#files.isIndexed(segment.baseOffset)
@@ -268,58 +269,58 @@ class LogLoader {
     this.#lastTrusted = last ?? this.#lastTrusted
     if (next !== undefined && !segment.isFinished) await this.#rebuild.begin()
     if (isReindexed) this.#changed.add(segment)
-    // A missing transaction index is normal. But if another index was deleted to force a rebuild, assume that this
-    // one was too. The markers of lost records stay in it, because their transactions may have records that are intact.
-    const { transactions, baseOffset } = segment
-    const isSensible = await transactions.load(world, baseOffset, this.#lost.trueEndOf(segment, position, next))
-    const isAsNoted = notes === undefined || transactions.digest === (notes.abortedDigests.get(baseOffset) ?? 0)
-    if (!hasIndexes || !isSensible || !isAsNoted) {
-      await this.#rebuild.begin()
-      this.#unindexed.add(segment)
-    }
-    // Damage and a truncation have lines of their own. Before a crash, the cleaner may have changed a transaction index since its note.
+    const isWrong = await this.#transactions.trust(segment, this.#lost.trueEndOf(segment, position, next))
+    // Damage and a truncation have lines of their own.
     const isIntact = position === segment.bytes && segment.damage.length === 0
-    if (isIntact && (isRebuilt || !hasIndexes || !isSensible || (isClean && !isAsNoted))) {
-      const message = `${directory}: rebuilding a missing or invalid index of segment ${baseOffset}`
+    if (isIntact && (isRebuilt || !hasIndexes || isWrong)) {
+      const message = `${directory}: rebuilding a missing or invalid index of segment ${segment.baseOffset}`
       observer.warn(message, { cause: 'crash', partition: directory })
     }
     return position
   }
 
   /** Returns the position after the last batch. */
-  #recover(segment: Segment, nextBase: number | undefined, finder: EpochFinder): Promise<number> {
+  async #recover(segment: Segment, nextBase: number | undefined, finder: EpochFinder): Promise<number> {
     const { world, rules } = this.#options
     const { flushedEnd } = this.#lost
     this.#changed.add(segment)
     this.#recoveredFrom = Math.min(this.#recoveredFrom, segment.baseOffset)
-    segment.transactions.clear()
+    let hasAborts = false
     const gapFrom = this.#segments.at(-2)?.endOffset ?? segment.baseOffset
     const onBatch: SegmentRecovery['onBatch'] = (header, marker, bytes, at = 0) => {
       if (bytes !== undefined) this.#options.onBatch?.(bytes, at)
       this.#foundProducers.remember(header, marker)
-      if (marker?.isAborted === true) this.#unindexed.add(segment)
+      hasAborts ||= marker?.isAborted === true
       finder.add(header, gapFrom)
     }
     // Kafka may have truncated its log inside a gap, and flushed it there.
     const mayFollowGap = ({ baseOffset, lastOffset }: BatchHeader): boolean =>
       this.#isCompacted || (this.#options.notes === undefined ? baseOffset : lastOffset + 1) <= this.#recoveryPoint
-    return recoverSegment({ world, rules, segment, flushedEnd, nextBase, onBatch, mayFollowGap })
+    const position = await recoverSegment({ world, rules, segment, flushedEnd, nextBase, onBatch, mayFollowGap })
+    await this.#transactions.recover(segment, this.#lost.trueEndOf(segment, position, nextBase), hasAborts)
+    return position
   }
 
-  async #indexTransactions(): Promise<void> {
-    const { world, rules, directory } = this.#options
-    // Some of these segments may have been removed in the meantime.
-    const unindexed = this.#segments.filter((segment) => this.#unindexed.has(segment))
-    if (unindexed.length === 0) return
-    await indexAborted({
+  /** Completes the transaction indexes, and finds the producer state at the log end. */
+  async #loadProducers(startOffset: number, endOffset: number) {
+    const { world, rules, directory, isClean } = this.#options
+    const indexed = await this.#transactions.finish(this.#segments)
+    for (const segment of indexed.changed) this.#changed.add(segment)
+    const isWalked = this.#recoveredFrom <= this.#segments[0]!.baseOffset
+    const recovered = await recoverProducers({
       world,
       rules,
       directory,
       segments: this.#segments,
+      endOffset,
       snapshots: this.#files.snapshots,
-      unindexed,
+      walked: isWalked ? this.#foundProducers : undefined,
+      areSnapshotsWhole: isClean,
     })
-    for (const segment of unindexed) this.#changed.add(segment)
+    const undecided = new UndecidedOffsets(world, directory, this.#files.names)
+    undecided.add([...indexed.undecided, ...recovered.producers.undecided])
+    await undecided.settle(startOffset, endOffset)
+    return { undecided, ...recovered }
   }
 
   #open(base: number): Segment {
@@ -329,15 +330,12 @@ class LogLoader {
     return segment
   }
 
-  /**
-   * Removes a segment that is no longer part of the log. In a compacted log that is uncertain, so it is set aside
-   * instead.
-   */
+  /** Takes a segment out of the log, because records before it are missing. */
   #removeSegment(base: number): void {
     const segment = this.#open(base)
     this.#truncatedBytes += segment.bytes
     const { disk } = this.#options.world
-    if (!this.#isCompacted || segment.bytes === 0) return segment.remove(disk)
+    if (!this.#savesRemoved || segment.bytes === 0) return segment.remove(disk)
     segment.close()
     this.#files.setAside(base)
     for (const { path } of segment.indexFiles) disk.remove(path)

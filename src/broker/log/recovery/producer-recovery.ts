@@ -37,22 +37,39 @@ export interface RecoveredProducers {
   readonly snapshotOffset: number | undefined
 }
 
-/** The producer state at `offset`. Removes no snapshots. @throws {DiskError} */
-export async function producersAt(
-  { world, rules, directory, segments, snapshots = [] }: Omit<ProducerRecovery, 'endOffset' | 'areSnapshotsWhole'>,
-  offset: number,
-): Promise<ProducerState> {
-  const producers = new ProducerState(rules)
-  let from = segments[0]!.baseOffset
-  for (const at of snapshots.filter((each) => each >= from && each <= offset).toReversed()) {
-    const entries = await readSnapshot(world, rules, directory, at)
+/** The producer state at an offset. */
+export interface KnownProducers {
+  readonly producers: ProducerState
+  readonly offset: number
+}
+
+type SnapshotSource = Pick<ProducerRecovery, 'world' | 'rules' | 'directory' | 'snapshots'>
+
+/** The newest valid snapshot in `[from, to]`, if there is one. @throws {DiskError} */
+export async function newestSnapshot(
+  { world, rules, directory, snapshots = [] }: SnapshotSource,
+  from: number,
+  to: number,
+): Promise<KnownProducers | undefined> {
+  for (const offset of snapshots.filter((each) => each >= from && each <= to).toReversed()) {
+    const entries = await readSnapshot(world, rules, directory, offset)
     if (entries === undefined) continue
-    producers.restore(entries, at)
-    from = at
-    break
+    const producers = new ProducerState(rules)
+    producers.restore(entries, offset)
+    return { producers, offset }
   }
-  const below = segments.filter(({ baseOffset }) => baseOffset < offset)
-  await walkBatches(world, below, from, (header, marker) => {
+  return undefined
+}
+
+/** The producer state at `offset`. It may advance and return the `earlier` one. Removes no snapshots. @throws {DiskError} */
+export async function producersAt(
+  source: SnapshotSource & Pick<ProducerRecovery, 'segments'>,
+  offset: number,
+  earlier: KnownProducers = { producers: new ProducerState(source.rules), offset: source.segments[0]!.baseOffset },
+): Promise<ProducerState> {
+  const { producers, offset: from } = (await newestSnapshot(source, earlier.offset, offset)) ?? earlier
+  const below = source.segments.filter(({ baseOffset }) => from < offset && baseOffset < offset)
+  await walkBatches(source.world, below, from, (header, marker) => {
     if (header.baseOffset < offset) producers.remember(header, marker)
   })
   return producers

@@ -27,7 +27,8 @@ import { markerIn, type Scan, scanBatches } from '../segments/scan.ts'
 import type { Segment } from '../segments/segment.ts'
 import { type Survey, surveyBatches } from '../segments/survey.ts'
 
-export interface SegmentLoad extends Pick<Survey, 'world' | 'segment' | 'mayFollowGap' | 'nextBase'> {
+export interface SegmentLoad extends Pick<Survey, 'world' | 'mayFollowGap' | 'nextBase'> {
+  readonly segment: Segment
   readonly rules: LogRules
 }
 

@@ -4,7 +4,7 @@
  */
 
 import type { EndTxnMarker } from '../../../protocol/control-records.ts'
-import { BATCH_HEADER_BYTES, type BatchHeader, readBatchHeader } from '../../../protocol/record-batch.ts'
+import { BATCH_HEADER_BYTES, type BatchHeader, MAGIC, readBatchHeader } from '../../../protocol/record-batch.ts'
 
 export interface Damage {
   readonly position: number
@@ -23,6 +23,11 @@ export function unknownBatches(position: number, endPosition: number, baseOffset
   const range = { baseOffset, lastOffset: endOffset - 1, sizeBytes: endPosition - position }
   const header = { ...readBatchHeader(new Uint8Array(BATCH_HEADER_BYTES), 0), ...unknown, ...range }
   return { position, header, marker: undefined }
+}
+
+/** Whether this is the header of `unknownBatches`, which may have been anything, including the markers of transactions. */
+export function isUnknown({ magic }: BatchHeader): boolean {
+  return magic !== MAGIC
 }
 
 /** For log lines and errors. */

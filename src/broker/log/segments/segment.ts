@@ -57,6 +57,7 @@ export class Segment {
   #firstTimestamp: number | undefined
   #writtenMs: number
   #closed = false
+  #isSaved = false
   #cuts = 0
   #hasFailedRead = false
   /** Ascending. Only a load or an inspection finds it. */
@@ -331,6 +332,18 @@ export class Segment {
     this.#closed = false
   }
 
+  /** Gives the `.log` file a path that `remove` leaves alone. It stays readable. @throws {DiskError} */
+  saveAs(disk: Disk, path: string): void {
+    const before = this.#file.path
+    this.#file.close()
+    try {
+      disk.rename(before, path)
+      this.#isSaved = true
+    } finally {
+      this.#file = disk.open(this.#isSaved ? path : before, { create: false })
+    }
+  }
+
   close(): void {
     this.#closed = true
     for (const file of [this.file, ...this.indexFiles]) file.close()
@@ -339,7 +352,8 @@ export class Segment {
   /** Closes the segment and removes its files, except the producer snapshot at its base offset. */
   remove(disk: Disk): void {
     this.close()
-    for (const { path } of [this.file, ...this.indexFiles]) disk.remove(path)
+    if (!this.#isSaved) disk.remove(this.file.path)
+    for (const { path } of this.indexFiles) disk.remove(path)
   }
 
   /** Asserts that the offsets, timestamps and indexes of an open segment agree with its batches. */

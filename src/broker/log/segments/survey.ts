@@ -1,8 +1,8 @@
 /**
  * Verifies every batch of a segment, and goes on after damage. It changes nothing.
  *
- * An invalid batch is _damage_ if it was flushed, or if one wrong byte explains it. Otherwise it may be a torn write, and the survey
- * ends there. No checksum covers a batch's base offset, length and magic, so they are judged by the batches around it.
+ * An invalid batch is _damage_ if it was flushed, if one wrong byte explains it, or if it is complete and no zeros in it look
+ * like lost sectors. Otherwise it may be a torn write, and the survey ends there. No checksum covers a batch's base offset, length and magic, so they are judged by the batches around it.
  */
 
 import {
@@ -25,11 +25,20 @@ import { type Damage, unknownBatches } from './damage.ts'
 import { isInReach } from './roll.ts'
 import { markerIn, type Scan, scanBatches } from './scan.ts'
 import type { Segment } from './segment.ts'
-import { findWrongByte, isZeroSector } from './wrong-byte.ts'
+import { findWrongByte, hasZeroSector, isZeroSector } from './wrong-byte.ts'
+
+/** So many zeros at the end of a batch may be what an interrupted write has left out. */
+const TORN_END_BYTES = 16
+/** A multiple of the size of a sector. */
+const ZERO_SEARCH_BYTES = 64 * 1024
 
 export interface Survey {
   readonly world: World
-  readonly segment: Segment
+  readonly segment: Pick<Segment, 'file' | 'bytes' | 'baseOffset' | 'readBytes'>
+  /** Where it begins. Default: at the start of the segment. */
+  readonly start?: SurveyEnd | undefined
+  /** Whether it ends before the next batch. Default: never. */
+  readonly isOver?: () => boolean
   /** The batches that begin below this offset were flushed. */
   readonly flushedEnd: number
   /** The base offset of the next segment, if there is one. */
@@ -56,10 +65,21 @@ export function surveyBatches(survey: Survey): Promise<SurveyEnd> {
   return new Surveyor(survey).run()
 }
 
+/** The first valid batch after the place where a survey has ended. @throws {DiskError} on a read error. */
+export function findBatchAfter(
+  world: World,
+  segment: Survey['segment'],
+  start: SurveyEnd,
+): Promise<SurveyEnd | undefined> {
+  const ignore = (): void => undefined
+  const survey = { world, segment, start, flushedEnd: 0, mayFollowGap: () => false, onBatch: ignore, onDamage: ignore }
+  return new Surveyor(survey).nextBatch()
+}
+
 class Surveyor {
   readonly #survey: Survey
   readonly #until: number
-  #position = 0
+  #position: number
   #offset: number
   /** Whether the last batch overlaps the next one, of which either may have the wrong offset. */
   #isOverlapped = false
@@ -67,7 +87,8 @@ class Surveyor {
   constructor(survey: Survey) {
     this.#survey = survey
     this.#until = survey.segment.bytes
-    this.#offset = survey.segment.baseOffset
+    this.#position = survey.start?.position ?? 0
+    this.#offset = survey.start?.offset ?? survey.segment.baseOffset
   }
 
   async run(): Promise<SurveyEnd> {
@@ -75,7 +96,7 @@ class Surveyor {
     for (;;) {
       const scan = { source: segment, from: this.#position, until: this.#until, visit: this.#visit }
       await promised<number>(world.promises, (done) => scanBatches(scan, done))
-      const isOver = stopsAtDamage || this.#position + BATCH_HEADER_BYTES > this.#until
+      const isOver = stopsAtDamage || this.#survey.isOver?.() || this.#position + BATCH_HEADER_BYTES > this.#until
       const damage = isOver ? undefined : await this.#damage()
       if (damage === undefined) return { position: this.#position, offset: this.#offset }
       onDamage(damage)
@@ -90,6 +111,7 @@ class Surveyor {
 
   readonly #visit: Scan['visit'] = (bytes, at, end, position) => {
     const { world, segment, isWhole, mayFollowGap, onBatch } = this.#survey
+    if (this.#survey.isOver?.()) return false
     const header = readBatchHeader(bytes, at)
     const { baseOffset, lastOffset } = header
     const wasOverlapped = this.#isOverlapped
@@ -114,11 +136,39 @@ class Surveyor {
     const isFlushed = this.#offset < this.#survey.flushedEnd
     const ofSize = await this.#withOneWrongByte(header, isFlushed)
     if (ofSize !== undefined) return ofSize
-    if (!isFlushed && header.magic !== MAGIC) return undefined
-    const next = await this.#nextBatch()
+    if (!isFlushed && header.magic !== MAGIC && (await this.#hasZeroSector(header, position + BATCH_HEADER_BYTES)))
+      return undefined
+    const next = await this.nextBatch()
     const ofLength = await this.#withWrongLength(header, (next?.position ?? this.#until) - position)
-    if (ofLength !== undefined || !isFlushed || next === undefined) return ofLength
-    return unknownBatches(position, next.position, this.#offset, next.offset)
+    if (ofLength !== undefined) return ofLength
+    const end = isFlushed ? next : await this.#endUnlessTorn(header, next)
+    return end && unknownBatches(position, end.position, this.#offset, end.offset)
+  }
+
+  /**
+   * The end of unflushed bytes that are wrong, unless a power loss explains them. That cuts a file short or leaves zeros in it. A valid
+   * batch at the wrong offset may follow a gap whose marker was lost.
+   */
+  async #endUnlessTorn(header: BatchHeader, next: SurveyEnd | undefined): Promise<SurveyEnd | undefined> {
+    const { baseOffset, lastOffset, recordCount, sizeBytes } = header
+    const own = { position: this.#position + sizeBytes, offset: lastOffset + 1 }
+    const fits = sizeBytes >= BATCH_HEADER_BYTES && own.position <= this.#until
+    if (fits && this.#isValid(await this.#read(this.#position, sizeBytes))) return undefined
+    const isSensible = fits && baseOffset === this.#offset && recordCount > 0 && own.offset === baseOffset + recordCount
+    const end = next ?? (isSensible ? own : undefined)
+    if (end === undefined || (await this.#hasZeroSector(header, end.position))) return undefined
+    const last = await this.#read(Math.max(end.position - TORN_END_BYTES, 0), TORN_END_BYTES)
+    return last.some((byte) => byte !== 0) ? end : undefined
+  }
+
+  /** Whether the bytes from the current batch to `end` are all zeros in some sector. Those of a right base offset do not count. */
+  async #hasZeroSector({ baseOffset }: BatchHeader, end: number): Promise<boolean> {
+    const step = ZERO_SEARCH_BYTES
+    const start = this.#position + (baseOffset === this.#offset ? BATCH_FIELD.batchLength : 0)
+    for (let from = start; from < end; from += step - (from % step)) {
+      if (hasZeroSector(await this.#read(from, Math.min(end - from, step - (from % step))), from)) return true
+    }
+    return false
   }
 
   /** The batch, if its length is right and another byte is wrong. */
@@ -172,7 +222,7 @@ class Surveyor {
   }
 
   /** The first valid batch after the current position. */
-  async #nextBatch(): Promise<SurveyEnd | undefined> {
+  async nextBatch(): Promise<SurveyEnd | undefined> {
     const { readBytes } = this.#survey.segment
     for (let from = this.#position + 1; from + BATCH_HEADER_BYTES <= this.#until; from += readBytes) {
       const bytes = await this.#read(from, Math.min(readBytes + BATCH_HEADER_BYTES - 1, this.#until - from))

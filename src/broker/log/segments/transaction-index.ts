@@ -172,6 +172,33 @@ export class TransactionIndex {
     return true
   }
 
+  /**
+   * Loads the entries of markers in `[fromOffset, endOffset)`, and removes the later ones, which may be torn. Returns false unless
+   * the file begins with entries that have this digest; `clear` must follow then. @throws {DiskError}
+   */
+  async loadConfirmed({ promises }: World, fromOffset: number, endOffset: number, digest: number): Promise<boolean> {
+    const size = this.#file?.size ?? 0
+    let isConfirmed = digest === 0
+    let sum = 0
+    let kept = 0
+    for (let index = 0; index * this.#blockBytes < size; index++) {
+      const entries = await promised<readonly TransactionEntry[]>(promises, (done) =>
+        this.#readBlock(index, size, done),
+      )
+      for (const [at, entry] of entries.entries()) {
+        sum = (sum + digestOf(entry)) >>> 0
+        isConfirmed ||= sum === digest
+        const isNext =
+          index * this.#blockEntries + at === kept && entry.lastOffset > Math.max(this.#lastOffset, fromOffset - 1)
+        if (!isNext || entry.lastOffset >= endOffset || !isSensible(entry)) continue
+        this.#blocks[index] = blockWith(this.#blocks[index], entry)
+        kept++
+      }
+    }
+    if (kept * ENTRY_BYTES < size) this.#file!.truncate(kept * ENTRY_BYTES)
+    return isConfirmed
+  }
+
   /** Removes all entries, before a rebuild. @throws {DiskError} */
   clear(): void {
     this.#blocks = []

@@ -23,10 +23,15 @@ export function findWrongByte(batch: Uint8Array, position: number, { crc32c }: C
   const flip = candidates.find(({ bits }) => (bits & (bits - 1)) === 0)
   if (flip !== undefined) return isZeroSector(batch, position, flip.index) ? undefined : flip
   // A byte matches by chance 32 times as often as a bit.
-  for (let index = 0; index < batch.length; index += SECTOR_BYTES - ((position + index) % SECTOR_BYTES)) {
-    if (isZeroSector(batch, position, index)) return undefined
+  return candidates.length === 1 && !hasZeroSector(batch, position) ? candidates[0] : undefined
+}
+
+/** Whether these bytes, which begin at `position` of their file, are all zeros in some sector. */
+export function hasZeroSector(bytes: Uint8Array, position: number): boolean {
+  for (let index = 0; index < bytes.length; index += SECTOR_BYTES - ((position + index) % SECTOR_BYTES)) {
+    if (isZeroSector(bytes, position, index)) return true
   }
-  return candidates.length === 1 ? candidates[0] : undefined
+  return false
 }
 
 /** Whether the batch has only zeros in the sector of this byte. */

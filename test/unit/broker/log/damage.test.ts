@@ -1,5 +1,6 @@
 /** One damage in one file of a log directory, met at a start. Whatever it is, it costs at most the batches that it has touched. */
 
+import { crc32 } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
 import { LogDirectory } from '../../../../src/broker/log/directory/log-directory.ts'
 import type { PartitionLog } from '../../../../src/broker/log/partition-log.ts'
@@ -68,7 +69,7 @@ async function written(stop: Stop, policy = 'delete') {
   return { expected, files: new Map(disk.files().map((path) => [path, disk.peek(path).slice()])), paths }
 }
 
-async function loaded(files: Files, policy = 'delete') {
+function machineWith(files: Files): SimulatedMachine {
   const machine = new SimulatedMachine()
   const { disk } = machine.world
   disk.makeDirectory(DIRECTORY)
@@ -77,6 +78,11 @@ async function loaded(files: Files, policy = 'delete') {
     file.append([bytes])
     file.close()
   }
+  return machine
+}
+
+async function loaded(files: Files, policy = 'delete') {
+  const machine = machineWith(files)
   const lines: string[] = []
   const { directory, log } = await machine.run(start(machine, policy, lines))
   return { machine, directory, log, lines }
@@ -96,9 +102,9 @@ async function contentsOf(machine: SimulatedMachine, log: PartitionLog) {
   const times = []
   for (const time of [1100, 2500, 3200, 3700, -1])
     times.push(await find(machine, log, time).catch((error) => void unlessCorrupt(error)))
-  const aborted = await machine.run(
-    promised(machine.world.promises, (done) => log.abortedTransactions(startOffset, endOffset, done)),
-  )
+  const aborted = await machine
+    .run(promised(machine.world.promises, (done) => log.abortedTransactions(startOffset, endOffset, done)))
+    .catch((error) => void unlessCorrupt(error))
   return { startOffset, endOffset, batches, times, aborted, stableEnd: log.lastStableOffset(endOffset) }
 }
 
@@ -302,5 +308,150 @@ describe('a compacted log after a kill', () => {
     await checkpoint(spare.machine, spare.directory)
     expect(await damageOf(filesOf(spare.machine))).toBeUndefined()
     expect(await damageOf(without(filesOf(spare.machine), bases[3]!))).toBe(bases[3])
+  })
+})
+
+describe('the outcome of a transaction', () => {
+  /** `written` has one transaction in every seven offsets, and aborts every other one. */
+  const TRANSACTIONS = [0, 1, 2, 3, 4].map((round) => ({
+    offset: 7 * round + 2,
+    outcome: round % 2 ? 'committed' : 'aborted',
+  }))
+  const outcomesOf = async ({ machine, log }: Awaited<ReturnType<typeof loaded>>) => {
+    expect(log.lastStableOffset(log.endOffset)).toBe(log.endOffset)
+    const outcomes = []
+    for (const { offset } of TRANSACTIONS) {
+      const aborted = promised<readonly unknown[]>(machine.world.promises, (done) =>
+        log.abortedTransactions(offset, offset + 1, done),
+      )
+      outcomes.push(
+        await machine.run(
+          aborted.then(
+            ({ length }) => (length > 0 ? 'aborted' : 'committed'),
+            ({ code }) => code,
+          ),
+        ),
+      )
+    }
+    return outcomes
+  }
+  const without = (files: Files, gone: RegExp): Files => new Map([...files].filter(([path]) => !gone.test(path)))
+  const withUnreadable = (files: Files, offset: number): Files => {
+    for (const [path, bytes] of files) {
+      for (let at = 0; path.endsWith('.log') && at < bytes.length; at += batchBytes(bytes, at)) {
+        if (readBatchHeader(bytes, at).baseOffset !== offset) continue
+        return changed(files, path, (copy) => flipped(at + 70, 0x10)(flipped(at + 71, 0x10)(copy)))
+      }
+    }
+    throw new Error(`no batch begins at ${offset}`)
+  }
+  const right = TRANSACTIONS.map(({ outcome }) => outcome)
+
+  it.each([
+    ['a kill', /cleanshutdown/],
+    ['the loss of the other indexes', /\.(time)?index$/],
+  ])('whose marker cannot be read comes from the intact index, even after %s', async (_what, gone) => {
+    const { files } = await written('a clean stop')
+    for (const { offset } of TRANSACTIONS)
+      expect(await outcomesOf(await loaded(without(withUnreadable(files, offset + 1), gone))), `${offset}`).toEqual(
+        right,
+      )
+  })
+
+  it.each<[Stop, RegExp]>([
+    ['a kill', /^$/],
+    ['a clean stop', /index$/],
+  ])('is an error without a confirmed index after %s, at later starts too, until a truncation', async (stop, gone) => {
+    const { files } = await written(stop)
+    for (const [at, { offset }] of TRANSACTIONS.entries()) {
+      const first = await loaded(without(withUnreadable(files, offset + 1), gone))
+      const outcomes = await outcomesOf(first)
+      // A segment that has had no abort needs no index.
+      const needsNoIndex = outcomes[at] === 'committed' && stop === 'a clean stop'
+      expect(outcomes).toEqual(needsNoIndex ? right : right.with(at, 'CORRUPT'))
+      if (needsNoIndex) continue
+      expect(first.lines).toContainEqual(expect.stringContaining(`read_committed from offset ${offset} to ${offset}`))
+      await first.machine.run(first.directory.stop(1))
+      const second = await loaded(filesOf(first.machine))
+      expect([await outcomesOf(second), second.log.damage.from]).toEqual([outcomes, offset])
+      await second.machine.run(second.log.truncate(offset))
+      expect([
+        second.log.damage.from,
+        second.machine.names(DIRECTORY).filter((name) => name.endsWith('undecided')),
+      ]).toEqual([undefined, []])
+    }
+  })
+
+  it('is never wrong if a segment is lost, with or without its index', async () => {
+    const { files, paths } = await written('a clean stop')
+    for (const path of paths.filter((each) => each.endsWith('.log'))) {
+      const base = Number(/(\d+)\.log$/.exec(path)![1])
+      for (const gone of [`${path}$`, `${path.slice(0, -3)}|cleanshutdown`]) {
+        const spare = await loaded(without(files, new RegExp(gone)))
+        const outcomes = await outcomesOf(spare)
+        const lost = spare.log.segments.flatMap(({ damage }) => damage)[0]!.header
+        for (const [at, { offset }] of TRANSACTIONS.entries())
+          if (offset < base || offset > lost.lastOffset)
+            expect([right[at], 'CORRUPT'], `${gone} ${offset}`).toContain(outcomes[at])
+      }
+    }
+  })
+})
+
+describe('after a kill, an unflushed batch', () => {
+  it('with several wrong bytes is damage, and the log keeps its end', async () => {
+    const { expected, files, paths } = await written('a kill')
+    for (const path of paths.filter((each) => each.endsWith('.log'))) {
+      const last = files.get(path)!.length - 6
+      for (const from of [10, 70, last]) {
+        const { machine, log } = await loaded(changed(files, path, (bytes) => bytes.fill(0x5a, from, from + 4)))
+        expect(unreadable(await contentsOf(machine, log), expected, `${path} ${from}`).size).toBeLessThanOrEqual(1)
+      }
+    }
+  })
+
+  it('that looks torn ends the log, but the batches after it are saved', async () => {
+    const { files, paths } = await written('a kill')
+    const [path, ...later] = paths.filter((each) => each.endsWith('.log')).slice(1)
+    const size = batchBytes(files.get(path!)!, 0)
+    const { machine, log } = await loaded(changed(files, path!, (bytes) => bytes.fill(0, size - 20, size)))
+    expect(logFile(log.endOffset)).toBe(path)
+    const strays = [...filesOf(machine)].filter(([name]) => name.endsWith('.stray')).map(([, bytes]) => hex(bytes))
+    expect(strays.toSorted()).toEqual(
+      [files.get(path!)!.subarray(size), ...later.map((each) => files.get(each)!)].map(hex).toSorted(),
+    )
+  })
+})
+
+describe('a directory of Kafka with messages of format 1', () => {
+  async function withOldSegment(startOffset: (next: number) => number) {
+    const { files, paths } = await written('a clean stop')
+    const next = Number(/(\d+)\.log$/.exec(paths.filter((each) => each.endsWith('.log'))[1]!)![1])
+    const message = Buffer.alloc(34)
+    message.writeInt32BE(22, 8)
+    message[16] = 1
+    message.fill(0xff, 26)
+    message.writeUInt32BE(crc32(message.subarray(16)), 12)
+    const checkpoint = (offset: number) => new TextEncoder().encode(`0\n1\norders 0 ${offset}\n`)
+    const ofKafka = new Map(files).set(logFile(0), message).set('recovery-point-offset-checkpoint', checkpoint(35))
+    return { next, files: ofKafka.set('log-start-offset-checkpoint', checkpoint(startOffset(next))) }
+  }
+
+  it('is refused, with the offset below which they are, and nothing changes', async () => {
+    const { files, next } = await withOldSegment(() => 0)
+    const machine = machineWith(files)
+    await expect(machine.run(start(machine, 'delete'))).rejects.toThrow(`the records of orders-0 below offset ${next}`)
+    const contents = (all: Files) =>
+      [...all]
+        .filter(([path]) => path !== '.lock')
+        .map(([path, bytes]) => `${path} ${hex(bytes)}`)
+        .sort()
+    expect(contents(filesOf(machine))).toEqual(contents(files))
+  })
+
+  it('opens once they are deleted', async () => {
+    const { files, next } = await withOldSegment((offset) => offset)
+    const { log } = await loaded(files)
+    expect([log.startOffset, log.endOffset, log.damage.from]).toEqual([next, 35, undefined])
   })
 })

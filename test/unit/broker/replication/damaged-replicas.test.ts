@@ -3,6 +3,7 @@ import { BrokerCluster } from '../../../../src/properties/fixtures/broker-cluste
 import { batchOf, file, hex, logFile } from '../../../../src/properties/fixtures/log-fixture.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
+import { everyNth } from '../../../support/amount.ts'
 
 const RECORDS = 9
 const BATCH_BYTES = 170
@@ -38,16 +39,18 @@ async function withRecords(minInSync = '2') {
     others,
     diskOf,
     stateAt,
+    bytesOf,
+    whole,
     /** The victim gives up its leadership last. */
     async stopAll() {
       for (const id of [...others, victim]) await cluster.run(cluster.broker(id).leave())
       await cluster.run(Promise.all(cluster.ids.map((id) => cluster.broker(id).stop())))
       for (const id of cluster.ids) cluster.end(id, 'kill')
     },
-    remove(path: string) {
-      const { disk } = cluster.machines.node(victim).startProcess()
+    remove(path: string, id = victim) {
+      const { disk } = cluster.machines.node(id).startProcess()
       disk.remove(path)
-      cluster.machines.node(victim).kill()
+      cluster.machines.node(id).kill()
     },
     async expectRepair() {
       const isOver = () => cluster.ids.every((id) => stateAt(id).isr.length === 3 && bytesOf(id) === whole)
@@ -128,6 +131,66 @@ it('a replica that is killed during its repair cannot lead before it has caught 
   await expectRepair()
 })
 
+describe('replicas that are damaged at different offsets', () => {
+  /** The one that leads last lacks the last offset of a segment, and the others that of an earlier one. */
+  async function withScatteredDamage() {
+    const scene = await withRecords()
+    const { cluster, victim, others, diskOf, bytesOf, stateAt, whole } = scene
+    await scene.stopAll()
+    for (const [id, base] of [
+      [victim, 6],
+      [others[0], 0],
+      [others[1], 3],
+    ])
+      for (const byte of [5, 6]) diskOf(id).rot(logFile(base), 3 * BATCH_BYTES - byte, 4)
+    const keptBy = (id: number) =>
+      diskOf(id)
+        .files()
+        .filter((path) => path.endsWith('.kept'))
+    const isHealed = () =>
+      cluster.ids.every((id) => stateAt(id).isr.length === 3 && bytesOf(id) === whole && keptBy(id).length === 0)
+    return { keptBy, isHealed, ...scene }
+  }
+
+  it('repair each other, and delete what they have kept meanwhile', async () => {
+    const { cluster, isHealed } = await withScatteredDamage()
+    await cluster.restart(...cluster.ids)
+    await cluster.until('all replicas are whole and in sync', isHealed)
+  })
+
+  it.each(
+    everyNth(
+      7,
+      Array.from({ length: 42 }, (_, at) => [at % 2 ? 'kill' : 'powerLoss', at >> 1] as const),
+    ),
+  )('do so after a %s at disk operation %i of a repair', async (how, operations) => {
+    const { cluster, others, diskOf, keptBy, isHealed } = await withScatteredDamage()
+    const [id] = others
+    let seen = 0
+    diskOf(id).injector = () => {
+      if (seen > 0 || keptBy(id).length > 0) seen++
+    }
+    await cluster.restart(...cluster.ids)
+    await cluster.until('it has come that far', () => seen > 2 * operations)
+    cluster.end(id, how)
+    await cluster.restart(id)
+    await cluster.until('all replicas are whole and in sync', isHealed)
+  })
+
+  it('keep their own copies, and log the problem once, if all lack the same batch', async () => {
+    const { cluster, victim, others, diskOf, stopAll, whole } = await withRecords()
+    await stopAll()
+    for (const id of cluster.ids) diskOf(id).rot(logFile(3), 3 * BATCH_BYTES - 5, 4)
+    await cluster.restart(...cluster.ids)
+    await cluster.pass(20_000)
+    expect(cluster.partition(victim)!.log.endOffset).toBe(RECORDS)
+    for (const id of others) {
+      expect(hex(diskOf(id).peek(`${logFile(6)}.9.kept`))).toBe(whole.slice(-6 * BATCH_BYTES))
+      expect(cluster.lines.filter((line) => line.includes(`${id} error orders-0 cannot replicate`))).toHaveLength(1)
+    }
+  })
+})
+
 describe('a replica that has lost its whole log', () => {
   it('leaves the leadership to an eligible replica', async () => {
     const { cluster, remove, stopAll, expectRepair } = await withRecords()
@@ -151,8 +214,8 @@ describe('a replica that has lost its whole log', () => {
   })
 })
 
-it('a follower that must truncate committed records logs an error', async () => {
-  const { cluster, victim, others, diskOf, stopAll } = await withRecords('1')
+it('a follower that must truncate committed records logs an error, and saves them', async () => {
+  const { cluster, victim, others, diskOf, stopAll, whole } = await withRecords('1')
   await stopAll()
   for (const path of diskOf(victim)
     .files()
@@ -167,7 +230,31 @@ it('a follower that must truncate committed records logs an error', async () => 
     expect(cluster.lines).toContainEqual(
       expect.stringContaining(`${id} error orders-0 loses the committed records from offset 6 to 8`),
     )
+    expect(hex(diskOf(id).peek(`${logFile(6)}.stray`))).toBe(whole.slice(-6 * BATCH_BYTES))
   }
+})
+
+it('a follower whose high watermark is out of date saves what its leader has lost after a kill of all', async () => {
+  const { cluster, victim, others, diskOf, remove, stopAll, whole } = await withRecords('1')
+  await stopAll()
+  for (const id of cluster.ids)
+    for (const path of diskOf(id)
+      .files()
+      .filter((each) => /offset-checkpoint$/.test(each)))
+      remove(path, id)
+  remove(logFile(6))
+  await cluster.restart(...cluster.ids)
+  await cluster.pass(3000)
+  expect(cluster.partition(victim)!.log.endOffset).toBe(6)
+  expect(
+    others
+      .filter((id) =>
+        diskOf(id)
+          .files()
+          .includes(`${logFile(6)}.stray`),
+      )
+      .map((id) => hex(diskOf(id).peek(`${logFile(6)}.stray`))),
+  ).toContain(whole.slice(-6 * BATCH_BYTES))
 })
 
 describe('damaged metadata', () => {

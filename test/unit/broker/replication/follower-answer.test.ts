@@ -94,7 +94,7 @@ describe('a follower', () => {
     const records = joined([{ baseOffset: 0 }, { baseOffset: 1 }, { baseOffset: 2 }])
     records[records.length / 3 + 65]! ^= 1
     const taken = take({ records, highWatermark: 3 })
-    expect(taken).toMatchObject({ kind: 'failed', problem: expect.stringContaining('corrupt batch at offset 1') })
+    expect(taken).toMatchObject({ kind: 'unreadable', problem: expect.stringContaining('corrupt batch at offset 1') })
     expect(partition).toMatchObject({ highWatermark: 0, log: { endOffset: 1 } })
   })
 
