@@ -1,6 +1,6 @@
 /** The faults of disks and files. */
 
-import { integer, optional } from '../../world/checks.ts'
+import { integer, oneOf, optional } from '../../world/checks.ts'
 import { BUSY_WAIT_MS } from '../../world/disk.ts'
 import { atBroker, type Entries, simulated } from '../entry.ts'
 import { downMs, duration, milliseconds, text } from '../field.ts'
@@ -100,9 +100,17 @@ export const diskEntries = {
   rot: {
     summary: 'a bit on the disk flips',
     details:
-      '`at` selects a file whose path contains `path`, and a byte of it. By default, only one node of a cluster has rot, and only in files that it could lose.',
+      '`at` selects a file whose path contains `path`, and a byte of it. With `bytes`, that bit flips in so many bytes in a row. By default, only one node of a cluster has rot, and only in files that it could lose.',
     targets: ['node'],
-    fields: { path: text, at: integer(0), bit: optional(integer(0, 7)) },
+    fields: { path: text, at: integer(0), bit: optional(integer(0, 7)), bytes: optional(integer(1)) },
+    modes: simulated,
+  },
+  'damaged-batch': {
+    summary: 'several bytes of a flushed batch are wrong',
+    details:
+      '`at` selects a batch that all other replicas have intact, if possible in a partition that is damaged on one of them. `prefers` narrows that to the `end` of a segment, or to a `marker`.',
+    targets: ['node'],
+    fields: { at: integer(0), bytes: integer(1), prefers: optional(oneOf('marker', 'end')) },
     modes: simulated,
   },
 } as const satisfies Entries

@@ -2,7 +2,7 @@
 
 import { START_OFFSETS } from '../../broker/log/directory/file-names.ts'
 import { METADATA_PARTITION } from '../../protocol/constants.ts'
-import { BATCH_HEADER_BYTES, batchBytes } from '../../protocol/record-batch.ts'
+import { BATCH_HEADER_BYTES, batchBytes, batchMagic, MAGIC, readBatchHeader } from '../../protocol/record-batch.ts'
 import { checkBatchFrame } from '../../protocol/record-batch-validation.ts'
 import { decodeUtf8 } from '../../protocol/utf8.ts'
 import { simCodecs } from '../devices/sim-codecs.ts'
@@ -48,6 +48,25 @@ export function batchesOn(disk: DiskView, partition: string, offset = 0): DiskBa
     for (const batch of batches) if (batch.header.lastOffset >= offset) found.push(batch)
   }
   return found
+}
+
+/** The identities of the valid batches in a partition's files with these extensions, including those after damage. */
+export function intactBatchesOn(disk: DiskView, partition: string, ...extensions: readonly string[]): Set<string> {
+  const found = new Set<string>()
+  for (const { name } of extensions.flatMap((extension) => disk.withExtension(partition, extension))) {
+    const bytes = disk.read(partition, name)!
+    for (let at = 0; at + BATCH_HEADER_BYTES <= bytes.length; ) {
+      const isValid = batchMagic(bytes, at) === MAGIC && !checkBatchFrame(bytes, at, bytes.length, simCodecs.crc32c)
+      if (isValid) found.add(identityOf({ header: readBatchHeader(bytes, at) }))
+      at += isValid ? batchBytes(bytes, at) : 1
+    }
+  }
+  return found
+}
+
+/** Equal for two copies of a batch, unless one is damaged or compacted. */
+export function identityOf({ header }: Pick<Batch, 'header'>): string {
+  return `${header.baseOffset} ${header.leaderEpoch} ${header.crc}`
 }
 
 function readSegment(baseOffset: number, bytes: Uint8Array): DiskSegment {

@@ -23,6 +23,8 @@ export interface LossBudgetOptions {
   readonly reliesOnRecords: boolean
   /** Whether every partition, or the named one, survives this loss on these nodes. */
   readonly mayLose: (nodes: readonly number[], cause: LossCause, partition?: string) => boolean
+  /** Whether the replicas of this partition lack no committed record, apart from damaged batches. Default: false. */
+  readonly hasOnlyRot?: (partition: string) => boolean
   /** The controllers that may be unable to vote, because of an empty disk or a change of the voters. Default: none. */
   readonly nonVoters?: () => Iterable<number>
 }
@@ -32,7 +34,8 @@ export class LossBudget {
   readonly #lost = new Set<number>()
   readonly #moved = new Set<number>()
   #hasLostController = false
-  #rotten: number | undefined
+  /** The one node on which any bit may flip, or `batches` if several have damaged batches. */
+  #rotten: number | 'batches' | undefined
 
   constructor(options: LossBudgetOptions) {
     this.#options = options
@@ -108,6 +111,18 @@ export class LossBudget {
     if (this.#lost.size > 0 || this.#nodesIn('broker').length < 2) return false
     this.#rotten ??= node
     return this.#rotten === node
+  }
+
+  /** Whether batches may be damaged on any node. If so, no other bits may flip from then on. */
+  takeDamagedBatches(): boolean {
+    if (this.allowsDamage) return true
+    if (this.#lost.size === 0) this.#rotten ??= 'batches'
+    return this.#rotten === 'batches'
+  }
+
+  /** Whether a batch of this partition may be damaged, provided that the other replicas have it. */
+  allowsDamagedBatch(partition: string): boolean {
+    return this.allowsDamage || this.#options.hasOnlyRot?.(partition) === true
   }
 
   /** Whether a bit may flip in a partition's directory, or elsewhere. The node may then refuse its disk, and get an empty one. */

@@ -16,6 +16,7 @@ export const excuses = [
   'a torn transaction of the old protocol',
   'an in-sync replica without some records',
   'files with a flipped bit',
+  'a damaged last leader',
   'a damaged partition',
   'a node, and the metadata log',
   'the whole cluster',

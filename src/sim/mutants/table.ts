@@ -134,7 +134,9 @@ import { damageLooksLikeTheEnd } from './log-damage-looks-like-the-end.ts'
 import { damagedReplicaStaysInService } from './log-damaged-replica-stays-in-service.ts'
 import { jitterDelaysTheRoll } from './log-jitter-delays-the-roll.ts'
 import { lostSegmentLooksCompacted } from './log-lost-segment-looks-compacted.ts'
+import { nextMarkerDecides } from './log-next-marker-decides.ts'
 import { readsNotVerified } from './log-reads-not-verified.ts'
+import { repairDiscardsItsCopies } from './log-repair-discards-its-copies.ts'
 import { aReplicaMissesTheTombstone } from './log-replica-misses-the-tombstone.ts'
 import { swappedInNoOrder } from './log-swapped-in-no-order.ts'
 import { truncatedAtDamage } from './log-truncated-at-damage.ts'
@@ -337,6 +339,8 @@ export const mutants: readonly Mutant[] = [
   automaticTopicIgnoresItsBroker,
   damageLooksLikeTheEnd,
   truncatedAtDamage,
+  nextMarkerDecides,
+  repairDiscardsItsCopies,
   jitterDelaysTheRoll,
   readsNotVerified,
   damagedReplicaStaysInService,

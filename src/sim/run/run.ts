@@ -135,6 +135,7 @@ export class Run implements RunContext {
       ...outsidersOf(this.machines, plan, rules, (node) => this.#byNode.get(node)!.site),
       victims: new Map(this.servers.map((server) => [server.id, server.process])),
       leader: () => site.model.quorum.lastLeader ?? plan.nodes[0]!.id,
+      hasOnlyRot: (partition) => site.model.lossWindows.hasOnlyRot(partition),
       mayLose: (nodes, cause, partition) =>
         this.sites.every(({ model }) => model.lossWindows.allows(nodes, cause, partition)),
       nonVoters: () => this.quorumOperator.nonVoters,

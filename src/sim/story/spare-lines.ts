@@ -10,6 +10,8 @@ export const spareLines: Narration = {
     const about = { who: SPARE.hostName, kind: 'decision', partition } as const
     if ('error' in outcome) return { ...about, what: `does not recover a copy of ${partition} ${summary}` }
     if ('queries' in outcome) return undefined
+    if ('told' in outcome)
+      return { ...about, what: `loads a copy of ${partition} whose marker at ${outcome.damagedOffset} cannot be read` }
     if ('field' in outcome)
       return {
         ...about,

@@ -41,6 +41,7 @@ testProperty(producers, [
 testProperty(damage, [
   'log-damage-looks-like-the-end',
   'log-truncated-at-damage',
+  'log-next-marker-decides',
   'log-lost-segment-looks-compacted',
   'log-reads-not-verified',
   'kafka-1112-torn-tail-trusted',

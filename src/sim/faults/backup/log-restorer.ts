@@ -4,7 +4,7 @@
  * The first load is of the files as they are, and ends with a clean shutdown. Its files are the original. Each further load is of the
  * original with one defect, after a clean shutdown or after a crash. That log is then truncated or compacted. A crash or a failing
  * disk may interrupt any of this, and then the log is loaded once more. At the end it is read and searched, and read again
- * after a bit of a header has flipped.
+ * after a bit of a header has flipped. A last copy has a marker that cannot be read (`marker-rot.ts`).
  */
 
 import { CLEANED_OFFSETS } from '../../../broker/log/directory/file-names.ts'
@@ -19,6 +19,7 @@ import { LogBackup, pickPartition } from './log-backup.ts'
 import type { LogDefect } from './log-defects.ts'
 import { type LogQuery, queryLog } from './log-queries.ts'
 import { type RottenRead, readAfterRot } from './log-rot.ts'
+import { askOutcomes, damageMarker, type ToldOutcomes } from './marker-rot.ts'
 import { type LogState, SpareLog } from './spare-log.ts'
 import type { SpareMachine, SpareOutcome } from './spare-machine.ts'
 
@@ -61,7 +62,7 @@ export interface LogRestoration {
   readonly partition: string
   /** The defect and what has happened to the copy, as a clause. */
   readonly summary: string
-  readonly outcome: SpareOutcome<RestoredLog | QueriedLog | RottenRead>
+  readonly outcome: SpareOutcome<RestoredLog | QueriedLog | RottenRead | ToldOutcomes>
 }
 
 interface Source {
@@ -117,7 +118,7 @@ export class LogRestorer {
   }
 
   #tryEach(source: Source, [defect, ...later]: readonly LogDefect[]): void {
-    if (defect === undefined) return
+    if (defect === undefined) return this.#tryMarker(source)
     if (defect.excludesCompaction && source.backup.hasGaps) return this.#tryEach(source, later)
     const { node, original } = source
     const { backup, lostFrom, compacts, at, interruption, choose } = trialOf(source, defect)
@@ -167,6 +168,26 @@ export class LogRestorer {
       'error' in outcome ? report(outcome) : this.#tryEach(source, later)
     this.#spare.run(backup.files, work, done, interruption && { ...interruption, onStruck, resume })
   }
+
+  #tryMarker({ node, backup: { name, files, hasGaps }, original, at }: Source): void {
+    const backup = new LogBackup(name, new Map(files))
+    const rot = damageMarker(backup, original.endOffset, chooserOf(at, 'marker'))
+    if (rot === undefined) return
+    const options = { rules: this.#rules, name, isCompacted: hasGaps, at }
+    const ask = (copy: LogBackup, isFirst: boolean): void => {
+      const stop = copy.isClean ? 'a clean shutdown' : 'a crash'
+      const summary = `with an unreadable marker, loaded ${isFirst ? '' : 'again '}after ${stop}`
+      const work = async (world: World, disk: SimDisk) => {
+        return { outcome: await askOutcomes(world, options, rot), stopped: LogBackup.of(disk, name, Infinity) }
+      }
+      this.#spare.run(copy.files, work, (result) => {
+        this.#report({ node, partition: name, summary, outcome: 'error' in result ? result : result.outcome })
+        // The second load trusts what the first one has derived.
+        if (isFirst && 'stopped' in result) ask(result.stopped, false)
+      })
+    }
+    ask(backup, true)
+  }
 }
 
 /** What has followed the load, as the end of a clause. */
@@ -206,12 +227,14 @@ function lastIntactSnapshot(original: LogBackup, damaged: LogBackup): readonly n
   return isIntact ? [original.offsetOf(path)] : []
 }
 
+function chooserOf(seed: number, subject: string): Chooser {
+  const draws = new KeyedDraws(seed)
+  return new Chooser((purpose, ordinal, below) => draws.of(`${purpose} ${subject}`, 0, 0).below(below, ordinal))
+}
+
 /** Damages a copy, and chooses what is done with it. The choices do not depend on other defects, so the shrinker can drop those. */
 function trialOf({ backup: { name, files }, original, at: seed }: Source, defect: LogDefect) {
-  const draws = new KeyedDraws(seed)
-  const choose = new Chooser((purpose, ordinal, below) =>
-    draws.of(`${purpose} ${defect.summary}`, 0, 0).below(below, ordinal),
-  )
+  const choose = chooserOf(seed, defect.summary)
   const at = choose.between('variant', 0, 65_535)
   const compacts = choose.oneIn('compacts', 2) && !defect.excludesCompaction
   const backup = new LogBackup(name, new Map(files))

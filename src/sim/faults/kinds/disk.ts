@@ -1,28 +1,19 @@
 /** Simulates the faults of disks and files. */
 
-import { CLEAN_SHUTDOWN_MARKER, META_PROPERTIES } from '../../../broker/log/directory/file-names.ts'
 import type { diskEntries } from '../../../faults/entries/disk.ts'
-import { METADATA_PARTITION } from '../../../protocol/constants.ts'
 import { type DiskOperationKind, refusableOperations } from '../../devices/sim-disk/disk-faults.ts'
 import { EventKind } from '../../loop/event-kinds.ts'
 import { nobody } from '../../loop/event-queue.ts'
 import type { Injectors } from '../fault-kind.ts'
 import type { Target } from '../target.ts'
 import { drawDownMs, drawForMs, drawLongMs, whileFrozen } from './durations.ts'
+import { rotInjectors } from './rot.ts'
 
 /** The ending of the path of a download. */
 export const DOWNLOAD = '-download.checkpoint.part'
 
 /** A batch's base offset, length, magic, checksum and record count. Nothing protects its leader epoch. */
 const positions = [7, 11, 16, 18, 60]
-
-/** Parts of the paths of every kind of file. */
-const rottingFiles = [
-  ...['.log', '.index', '.timeindex', '.txnindex', '.snapshot'],
-  ...['leader-epoch-checkpoint', 'partition.metadata', 'offset-checkpoint', 'offset-checkpoint'],
-  ...[`${METADATA_PARTITION}/0`, `${METADATA_PARTITION}/0`, '.checkpoint', 'quorum-state'],
-  ...[META_PROPERTIES, CLEAN_SHUTDOWN_MARKER],
-]
 
 export const diskInjectors: Injectors<typeof diskEntries> = {
   'slow-disk': {
@@ -129,24 +120,7 @@ export const diskInjectors: Injectors<typeof diskEntries> = {
     inject: ({ downMs }, target) => target.victim().wipe(downMs, false),
     describe: (_strike, victim) => `the disk${victim.of} is replaced by an empty one`,
   },
-  rot: {
-    draw: (choose) => ({
-      path: choose.pick('path', rottingFiles),
-      at: choose.between('at', 0, 999_999),
-      bit: choose.between('bit', 0, 7),
-    }),
-    isAllowed: (_strike, budget, node) => budget.takeRot(node),
-    inject: ({ path, at, bit }, target) => {
-      const { disk } = target.machines.node(target.node)
-      const isAllowed = (name: string): boolean => target.budget.allowsRot(target.node, partitionOf(name))
-      const files = disk.files().filter((name) => name.includes(path) && disk.peek(name).length > 0 && isAllowed(name))
-      const file = files[at % Math.max(1, files.length)]
-      if (file === undefined) return
-      const position = (bit === undefined ? at : Math.floor(at / files.length)) % disk.peek(file).length
-      if (disk.rot(file, position, bit ?? at % 8)) target.victim().rotted(file, position)
-    },
-    describe: ({ path }, victim) => `a bit flips in ${path}${victim.of}`,
-  },
+  ...rotInjectors,
 }
 
 function fill(leftBytes: number, forMs: number, { machines, node, after }: Target): void {
@@ -155,12 +129,6 @@ function fill(leftBytes: number, forMs: number, { machines, node, after }: Targe
   machines.loop.scheduleAt(after(forMs), EventKind.fault, nobody, () => {
     disk.othersBytes = 0
   })
-}
-
-/** Undefined for the files that belong to no topic. */
-function partitionOf(path: string): string | undefined {
-  const directory = path.slice(0, Math.max(0, path.indexOf('/')))
-  return directory === '' || directory === METADATA_PARTITION ? undefined : directory
 }
 
 function isSync(operation: DiskOperationKind | undefined): boolean {

@@ -105,7 +105,9 @@ function fetchErrors({ node: id, call }: Answered, queue: Queue, part: FetchedPa
       OFFSET_NOT_AVAILABLE: hasLoaded && isReplicated,
       KAFKA_STORAGE_ERROR:
         node.hadDiskTroubleSince(part.loaded === undefined ? part.unloadedUs : call.startedUs) ||
-        node.damage.affects(queue.name),
+        node.damage.affects(queue.name) ||
+        node.rot.isInFilesOf(queue.name),
+      CORRUPT_MESSAGE: node.rot.isInFilesOf(queue.name),
     }),
   ]
 }

@@ -7,6 +7,6 @@ export {
   leadersHaveWhatIsCommitted,
   shownIsCommitted,
 } from './committed.ts'
-export { damagedReplicasStayOut } from './damage.ts'
+export { damagedReplicasStayOut, repairsKeepCopies } from './damage.ts'
 export { leadersAreAsCommitted, onlyTheLeaderAppendsRecords, otherEpochsAreRefused } from './leader-epochs.ts'
 export { deletionsReachEveryReplica, tombstonesWaitForReplicas } from './tombstones.ts'

@@ -9,6 +9,7 @@ import { type Uuid, ZERO_UUID } from '../../../protocol/uuid.ts'
 import type { ApiName, OnWire, RequestFact, ResponseFact } from '../../facts/facts.ts'
 import type { SeenRequest } from '../../facts/wire-tap.ts'
 import { codesIf } from '../../model/error-codes.ts'
+import { hasOtherCandidate } from '../../model/metadata/cluster-state.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/node.ts'
@@ -125,6 +126,8 @@ export function checkRouted<Name extends ApiName, Entry extends Address, Result 
   if (result === undefined) return `${what} has no result`
   const isStorageError = result.errorCode === errorCode.KAFKA_STORAGE_ERROR
   if (isStorageError && asked.model.isExcused('a storage error', mayFail(asked))) return undefined
+  const isCorrupt = result.errorCode === errorCode.CORRUPT_MESSAGE
+  if (isCorrupt && asked.model.isExcused('a damaged last leader', isLastAndDamaged(asked))) return undefined
   if (absence !== errorCode.NONE || before === undefined)
     return checkCode(what, result.errorCode, [...invalid, absence || errorCode.NOT_LEADER_OR_FOLLOWER])
   const refusals = codesIf({
@@ -133,6 +136,15 @@ export function checkRouted<Name extends ApiName, Entry extends Address, Result 
     UNKNOWN_LEADER_EPOCH: epoch > before.leaderEpoch,
   }).concat(invalid)
   return refusals.length > 0 ? checkCode(what, result.errorCode, refusals) : check(asked as Served<Name, Entry>, result)
+}
+
+/** Whether a read has gone to a damaged replica that no other could replace, as far as its broker knew. */
+function isLastAndDamaged<Name extends ApiName>({ model, fact, before, states, entry }: Asked<Name>): boolean {
+  const isRead = fact.request.api.key === apis.fetch.key || fact.request.api.key === apis.listOffsets.key
+  if (!isRead || before === undefined || !model.node(fact.node).rot.isInFilesOf(before.replica.name)) return false
+  return states.some(
+    (state) => !hasOtherCandidate(state.partition(identityIn(state, entry)[0], entry.index), fact.node),
+  )
 }
 
 /** A log is closed while it is truncated, and when it is removed. A read also fails if retention or compaction closes its segment. */

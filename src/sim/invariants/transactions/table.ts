@@ -3,6 +3,7 @@
 export { acknowledgedMarkers } from './acknowledged-markers.ts'
 export { atomicity, lateRequests, noOrphans } from './atomicity.ts'
 export { coordinatorResponses, fencedForACause } from './coordinator-responses.ts'
+export { noGuessedOutcomes } from './damaged-markers.ts'
 export { fencing, firstBatches } from './fencing.ts'
 export { coordinatorsRespond, transactionsEnd } from './progress.ts'
 export { readCommitted, truncatedTransactions } from './read-committed.ts'

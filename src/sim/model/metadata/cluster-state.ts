@@ -48,6 +48,12 @@ export interface CommittedPartition {
   readonly leaders: ReadonlyMap<number, number>
 }
 
+/** Whether a replica other than this one is in sync or eligible to lead. */
+export function hasOtherCandidate(partition: CommittedPartition | undefined, id: number): boolean {
+  const { isr = [], elr = [] } = partition ?? {}
+  return [...isr, ...elr].some((other) => other !== id)
+}
+
 /** Whether a broker has taken its replica out of service, by assigning it to the directory of lost replicas (KIP-858). */
 export function isWithdrawn({ replicas, directories }: CommittedPartition, id: number): boolean {
   return directories[replicas.indexOf(id)] === LOST_DIRECTORY

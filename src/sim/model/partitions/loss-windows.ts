@@ -29,6 +29,8 @@ interface Crash {
   /** The node's processes until the crash. One of their registrations may still be committed, which does not count. */
   readonly incarnationIds: readonly Uuid[]
   readonly isVictim: boolean
+  /** Whether it is a victim of more than rot. */
+  readonly hasLoss: boolean
   /** The highest log end offset that the replica had at a crash in this window. */
   readonly endOffset: number
 }
@@ -75,6 +77,15 @@ export class LossWindows {
     return true
   }
 
+  /** Whether a partition has several replicas, none of which is being moved or is a victim of anything but rot. */
+  hasOnlyRot(partition: string): boolean {
+    this.#close()
+    const log = [...this.#model.logs.values()].find((each) => each.name === partition && each.partition !== undefined)
+    if (log === undefined || !isAtRisk(log) || log.partition!.adding.length > 0) return false
+    const crashes = [...(this.#windows.get(log)?.values() ?? [])]
+    return !crashes.some(({ hasLoss }) => hasLoss)
+  }
+
   /** The replicas that may lack committed records. */
   victims(log: PartitionLog): readonly number[] {
     return [...(this.#windows.get(log) ?? [])].filter(([, { isVictim }]) => isVictim).map(([node]) => node)
@@ -92,16 +103,17 @@ export class LossWindows {
     return crash?.isVictim === true && !this.#hasRegisteredAgain(node, crash)
   }
 
-  #crash(node: number, cause: LossCause, isHit = (_log: PartitionLog) => true): void {
+  #crash(node: number, cause: LossCause, isRotten?: (log: PartitionLog) => boolean): void {
     this.#close()
     const brokerEpoch = this.#model.metadata.brokers.get(node)?.brokerEpoch ?? -1
     const incarnationIds = this.#incarnationIds.get(node) ?? []
     for (const log of this.#model.logs.values()) {
-      if (!log.isAssignedTo(node) || !isAtRisk(log) || !isHit(log)) continue
+      if (!log.isAssignedTo(node) || !isAtRisk(log) || isRotten?.(log) === false) continue
       const window = this.#windows.get(log) ?? new Map<number, Crash>()
       const isVictim = takes(cause, log) || window.get(node)?.isVictim === true
+      const hasLoss = (takes(cause, log) && isRotten === undefined) || window.get(node)?.hasLoss === true
       const endOffset = Math.max(log.replicaAt(node)?.endOffset ?? 0, window.get(node)?.endOffset ?? 0)
-      this.#windows.set(log, window.set(node, { brokerEpoch, incarnationIds, isVictim, endOffset }))
+      this.#windows.set(log, window.set(node, { brokerEpoch, incarnationIds, isVictim, hasLoss, endOffset }))
       const victims = this.victims(log).length
       if (!this.#isBeyondContract || victims === 0 || this.#survives(log, new Set(window.keys()), victims)) continue
       this.#exceed(log, node)

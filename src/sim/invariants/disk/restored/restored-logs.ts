@@ -17,7 +17,7 @@ export const restoredLogs = innerCheck('S20 a damaged log is recovered', {
     'A broker loads a log up to its first torn batch, keeps what follows a damaged one, and rebuilds lost or invalid indexes, producer snapshots and leader epochs. It can then truncate, compact, read and search that log, and survives a crash or a disk failure during any of this.',
   source: "Kafka's LogLoader; KAFKA-1112; KAFKA-6264",
   LogRestored(_, { node, partition, summary, outcome }) {
-    if ('field' in outcome) return undefined
+    if ('field' in outcome || 'told' in outcome) return undefined
     const problem = 'error' in outcome ? outcome.error : checkLog(partition, outcome)
     if (problem === true || problem === undefined) return true
     const { message } = asProblem(problem)
