@@ -433,7 +433,9 @@ describe('a directory of Kafka with messages of format 1', () => {
     message.fill(0xff, 26)
     message.writeUInt32BE(crc32(message.subarray(16)), 12)
     const checkpoint = (offset: number) => new TextEncoder().encode(`0\n1\norders 0 ${offset}\n`)
-    const ofKafka = new Map(files).set(logFile(0), message).set('recovery-point-offset-checkpoint', checkpoint(35))
+    const ofKafka = new Map<string, Uint8Array>(files)
+      .set(logFile(0), message)
+      .set('recovery-point-offset-checkpoint', checkpoint(35))
     return { next, files: ofKafka.set('log-start-offset-checkpoint', checkpoint(startOffset(next))) }
   }
 

@@ -141,7 +141,7 @@ describe('replicas that are damaged at different offsets', () => {
       [victim, 6],
       [others[0], 0],
       [others[1], 3],
-    ])
+    ] as const)
       for (const byte of [5, 6]) diskOf(id).rot(logFile(base), 3 * BATCH_BYTES - byte, 4)
     const keptBy = (id: number) =>
       diskOf(id)
