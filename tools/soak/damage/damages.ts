@@ -37,13 +37,14 @@ export function chooseDamages(
   kinds: readonly DamageKind[],
   dice: Dice,
 ): Damage[] {
-  const isInOnePartition = nodes.length > 1 && !dice.onceIn(4)
+  const aim = nodes.length > 1 ? dice.oneOf(['node', 'partition', 'segments', 'segments'] as const) : 'node'
   const damages: Damage[] = []
   for (const node of nodes) {
     const shared = damages[0] && topicOf(damages[0].path)
     const isAimedAt = (path: string): boolean => {
       const topic = topicOf(path)
-      return !isInOnePartition || (topic !== undefined && topic !== METADATA_TOPIC && topic === (shared ?? topic))
+      const isInPartition = topic !== undefined && topic !== METADATA_TOPIC && topic === (shared ?? topic)
+      return aim === 'node' || (isInPartition && (aim === 'partition' || path.endsWith('.log')))
     }
     damages.push({ node, ...chooseDamage(join(folder, String(node)), isAimedAt, kinds, dice) })
   }
