@@ -27,12 +27,14 @@ export type Taken =
   | { readonly kind: 'taken' }
   /** The leader does not have the offset, so the follower must request the leader's log range. */
   | { readonly kind: 'out-of-range' }
-  /** The leader has no intact batch at the follower's log end. */
-  | { readonly kind: 'unreadable'; readonly problem: string }
-  /** Retry after a backoff. `problem` is logged, and is absent for transient errors. */
-  | { readonly kind: 'failed'; readonly problem?: string }
+  | Failure
 
-type Failure = { readonly kind: 'unreadable' | 'failed'; readonly problem: string }
+/** The follower retries after a backoff. `problem` is logged, and is absent for transient errors. */
+export interface Failure {
+  /** `unreadable` means that the leader has no intact batch at the follower's log end. */
+  readonly kind: 'unreadable' | 'failed'
+  readonly problem?: string
+}
 
 const taken: Taken = { kind: 'taken' }
 

@@ -19,11 +19,10 @@ import { groupBy } from '../../world/maps.ts'
 import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
-import { asDiskError } from '../log/files.ts'
 import type { Observer } from '../observe/observer.ts'
-import { appendAll, takeAnswer } from './follower-answer.ts'
+import { type Failure, takeAnswer } from './follower-answer.ts'
 import { FollowerSession, type SessionRequest, type SessionTarget } from './follower-session.ts'
-import { findKeptBatches } from './kept-batches.ts'
+import { appendKeptBatches } from './kept-batches.ts'
 import { askRange } from './leader-range.ts'
 import type { Partition } from './partition.ts'
 import type { FetchPosition, ReplicationRules } from './rules.ts'
@@ -263,8 +262,8 @@ export class LeaderFetcher {
         this.#options.throttle.copied(partition, answer.records?.length ?? 0)
         one.followed.lag = answer.highWatermark - partition.log.endOffset
         if (taken.kind === 'out-of-range') this.#settleRange(one)
-        else if (taken.kind === 'unreadable') this.#useKeptBatches(one.followed, taken.problem)
-        else if (taken.kind === 'failed') this.#pause(one.followed, taken.problem)
+        else if (taken.kind === 'unreadable') this.#passDamage(one.followed, taken)
+        else if (taken.kind === 'failed') this.#pause(one.followed, taken)
       }
     }
   }
@@ -293,38 +292,30 @@ export class LeaderFetcher {
   }
 
   /** Goes past damage in the leader's log, if this replica has kept the batches there. */
-  #useKeptBatches(followed: Followed, problem: string): void {
-    const { world, rules, nodeId, peersBeside, addressOf } = this.#options
+  #passDamage(followed: Followed, failure: Failure): void {
+    const { world, rules, nodeId, peersBeside: peers, addressOf } = this.#options
     const { partition } = followed
-    const position = partition.asFollower.fetchPosition
     const address = addressOf(this.#leaderId)
-    if (position === undefined || address === undefined || !partition.log.damage.kept.mayRead(position.offset))
-      return this.#pause(followed, problem)
     this.#pause(followed)
-    const take = (batches: Uint8Array | undefined): void => {
-      const now = partition.asFollower.fetchPosition
-      if (now === undefined || !rules.isAnswerTo(position, now) || !this.follows(partition)) return
-      if (batches === undefined) return this.#log(followed, problem)
-      const failure = appendAll(world.codecs, partition, position, batches)
-      if (failure !== undefined) return this.#log(followed, failure.problem)
+    if (address === undefined) return
+    const question = { peers, address, nodeId, timeoutMs: this.#timeoutMs }
+    const isCurrent = (): boolean => this.follows(partition)
+    appendKeptBatches({ world, rules, question, isCurrent }, partition, failure, (remaining) => {
+      if (remaining !== undefined) return this.#log(followed, remaining)
       followed.readyUs = 0
       this.#options.settled()
       this.#wake()
-    }
-    const question = { peers: peersBeside, address, nodeId, timeoutMs: this.#timeoutMs }
-    world.promises.mark()
-    world.promises.whenSettled(findKeptBatches(world, question, partition, position), take, (error) =>
-      this.#log(followed, `${problem}, and ${asDiskError(error).message}`),
-    )
+    })
   }
 
-  #pause(followed: Followed, problem?: string): void {
+  #pause(followed: Followed, failure?: Failure): void {
     const { world, settings } = this.#options
     followed.readyUs = world.clock.monotonicUs() + settings.value('replica.fetch.backoff.ms') * 1000
-    if (problem !== undefined) this.#log(followed, problem)
+    if (failure !== undefined) this.#log(followed, failure)
   }
 
-  #log(followed: Followed, problem: string): void {
+  #log(followed: Followed, { kind, problem }: Failure): void {
+    if (problem === undefined) return
     const { world, settings, observer } = this.#options
     const nowUs = world.clock.monotonicUs()
     if (followed.logged?.problem === problem && nowUs < followed.logged.untilUs) return
@@ -332,7 +323,7 @@ export class LeaderFetcher {
     const { directory: partition } = followed.partition.log
     const retry = `retrying every ${settings.value('replica.fetch.backoff.ms')} ms`
     observer.error(`${partition} cannot replicate from broker ${this.#leaderId}: ${problem}; ${retry}`, {
-      cause: 'disk',
+      cause: kind === 'unreadable' ? 'corruption' : 'disk',
       partition,
     })
   }

@@ -1,7 +1,7 @@
 import type { Diagnosis } from '../../../broker/observe/events.ts'
 import type { AtNode } from '../../facts/facts.ts'
 import type { Model } from '../../model/model.ts'
-import type { Node } from '../../model/nodes/node.ts'
+import type { Node, Replica } from '../../model/nodes/node.ts'
 import { guarantee, innerCheck, type Outcome } from '../invariant.ts'
 
 export const brokerStarts = guarantee('the broker starts on what it left', {
@@ -80,7 +80,7 @@ export const problemsHaveACause = innerCheck<Map<number, number>>('S20 problems 
   },
   ProblemLogged(_, { node: id, cause, partition, message: line }, model) {
     const node = model.node(id)
-    if (isConfirmed(node, cause)) return true
+    if (isConfirmed(node, cause) || (cause === 'corruption' && followsRot(node, partition))) return true
     const message = `${node.name} reports a problem that nothing has caused: ${line}`
     return partition === undefined ? message : { message, partition }
   },
@@ -93,6 +93,13 @@ function isConfirmed(node: Node, cause: Diagnosis['cause']): boolean {
   if (cause === 'configuration') return node.listsOnlyItself
   // A stop on a full disk leaves the same files as a crash.
   return cause === 'crash' && (node.wasFullSince(node.repairedUs) || !['clean', 'none'].includes(node.lastEnd))
+}
+
+/** A follower reports the damage that its leader cannot read past. The leadership may have moved since the response. */
+function followsRot({ replicas }: Node, partition = ''): boolean {
+  const replica = replicas.get(partition)
+  const hasLed = (other: Pick<Replica, 'epochsLed'>): boolean => other.epochsLed.has(replica!.leaderEpoch)
+  return replica?.log?.replicas.some((other) => hasLed(other) && other.node.rot.reaches(partition)) === true
 }
 
 export const backups = innerCheck('S20 only usable metadata is loaded', {

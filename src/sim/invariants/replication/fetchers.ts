@@ -1,4 +1,5 @@
 import type { Batch } from '../../facts/batch.ts'
+import { identityOf, intactBatchesOn } from '../../facts/log-files.ts'
 import { LOCAL } from '../../model/clock.ts'
 import type { Model } from '../../model/model.ts'
 import type { Node, Replica } from '../../model/nodes/node.ts'
@@ -29,6 +30,8 @@ export const followersKeepUp = innerCheck('L1 followers keep fetching', {
     const { sinceUs } = standstills.get(replica)!
     if (model.nowUs - sinceUs < node.slackUs) return true
     if (!node.isOverdue(sinceUs, patienceUs(model, replica, leader), [leader.node.id], NEEDS)) return true
+    if (model.isExcused('a damaged last leader', isDamagedAt(leader, endOffset)))
+      return void standstills.delete(replica)
     const what = `has ${lack ?? 'sent no fetch'} of ${name} from node ${leader.node.id}`
     return byReplica(replica, `${what} for ${Math.round((model.nowUs - sinceUs) / 1000)} ms`, endOffset)
   }),
@@ -42,6 +45,15 @@ function servingLeaderOf(model: Model, follower: Replica): Replica | undefined {
   const isInSync = model.leaderships.of(leader)?.isr.includes(follower.node.id) === true
   if (!isInSync && (isThrottled(leader) || isThrottled(follower))) return undefined
   return known?.replicas.includes(follower.node.id) ? leader : undefined
+}
+
+/** Whether rot has hit the batch that a follower needs next. That one must wait until a replica with an intact copy leads. */
+function isDamagedAt(leader: Replica, offset: number): boolean {
+  const { node, name } = leader
+  if (!node.rot.isInFilesOf(name)) return false
+  const intact = intactBatchesOn(node.disk(), name, 'log')
+  const [next] = leader.batchesFrom(offset)
+  return next !== undefined && !intact.has(identityOf(next))
 }
 
 function isThrottled({ recentConfigs }: Replica): boolean {
