@@ -22,6 +22,7 @@ export const DAY_MS = 86_400_000
 const QUARTER_MS = 900_000
 /** What stands for the moment at which an input was made, in ms since midnight. No clock that is rounded has it. */
 const PINNED = { ms: 1, text: '00:00:00.001' }
+const PINNED_TIME = /[\d-]{10}T00:00:00\.001|\d{8}00001/g
 
 /** The text with `<time>` for each time. A time since 1970 keeps its nearest day, because a simulation begins at midnight. */
 export function withoutTimes(text: string): string {
@@ -58,9 +59,14 @@ export class InputTimes {
 
   /** `texts` are the values of all inputs. */
   constructor(texts: readonly string[]) {
-    const all = texts.flatMap(timesIn).flatMap(({ ms }) => [ms, ms - (ms % 1000)])
+    // The date of a pinned time is today's, which the clock has too.
+    const fixed = texts.map((text) => text.replace(PINNED_TIME, ''))
+    const all = [
+      ...texts.flatMap(timesIn).map(({ ms }) => ms),
+      ...fixed.flatMap(timesIn).map(({ ms }) => ms - (ms % 1000)),
+    ]
     this.#times = groupBy([...new Set(all)], (ms) => ms % QUARTER_MS)
-    this.#datesAndMinutes = new Set(texts.flatMap((text) => text.match(DATE_OR_MINUTE) ?? []))
+    this.#datesAndMinutes = new Set(fixed.flatMap((text) => text.match(DATE_OR_MINUTE) ?? []))
   }
 
   /**
