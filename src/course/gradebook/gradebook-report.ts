@@ -26,6 +26,7 @@ const words = {
   missing: inBoth('Missing', '미제출'),
   ungraded: inBoth('Not graded', '채점하지 못함'),
   identical: inBoth('Identical work, with its points unchanged', '동일한 제출물(점수는 그대로 반영)'),
+  doubts: inBoth('To check', '확인이 필요한 제출물'),
   unmatched: inBoth(
     'Not in the gradebook. To count one, put its path into the column "alias" of its student in the roster',
     '성적부에 반영하지 못한 제출물. 반영하려면 명단의 "alias" 열에 해당 학생의 제출물 경로를 적으세요',
@@ -52,9 +53,14 @@ export function gradebookCsv({ parts, entries }: Gradebook, platform: Platform, 
   return csvText([
     ['Name', 'ID number', 'Username', 'Email address', ...columns, 'Note'],
     ...entries.map((entry) => {
-      const { student, missing, ungraded, identical } = entry
+      const { student, missing, ungraded, identical, doubts } = entry
       const { name, number, login, email } = student
-      const notes = [...missing.map((part) => `${words.missing[language]}: ${part}`), ...ungraded, ...identical]
+      const notes = [
+        ...missing.map((part) => `${words.missing[language]}: ${part}`),
+        ...ungraded,
+        ...identical,
+        ...doubts.map((doubt) => doubt[language]),
+      ]
       return [...[name, number, login, email].map(textCell), ...gradesOf(entry, '-'), textCell(notes.join(' | '))]
     }),
   ])
@@ -89,6 +95,10 @@ export function gradebookText({ parts, entries, unmatched }: Gradebook, language
     ...section(
       'identical',
       ofStudents(({ identical }) => identical),
+    ),
+    ...section(
+      'doubts',
+      ofStudents(({ doubts }) => doubts.map((doubt) => doubt[language])),
     ),
     ...section(
       'unmatched',

@@ -47,6 +47,8 @@ export interface Entry {
   /** Why something that was handed in has no grade. */
   readonly ungraded: readonly string[]
   readonly identical: readonly string[]
+  /** What the lecturer should check in the submissions that were counted. */
+  readonly doubts: readonly Bilingual[]
 }
 
 export interface Gradebook {
@@ -65,8 +67,8 @@ export function gradebookOf(students: readonly Enrolled[], results: readonly Res
   const counts = (each: Results) => parts.some((part) => part.items.some((item) => each.items.includes(item)))
   for (const result of results.filter(counts).flatMap(({ rows }) => rows)) {
     const found = match(result)
-    if ('student' in found) getOrInsert(own, found.student, () => []).push(result)
-    else unmatched.push({ result, problem: found.problem })
+    if ('problem' in found) unmatched.push({ result, problem: found.problem })
+    else getOrInsert(own, found.student, () => []).push({ ...result, doubts: [...found.doubts, ...result.doubts] })
   }
   return { parts, entries: students.map((student) => entryOf(student, own.get(student) ?? [], parts)), unmatched }
 }
@@ -113,6 +115,7 @@ function entryOf(student: Enrolled, results: readonly Result[], parts: readonly 
       ...ofFiles.filter((line) => !empty.flatMap(reasonsFor).some((reason) => line.endsWith(reason))),
     ],
     identical: [...new Set(notes.filter(isAboutIdenticalWork))],
+    doubts: results.flatMap(({ doubts }) => doubts),
   }
 }
 

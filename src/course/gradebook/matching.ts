@@ -1,12 +1,16 @@
 /** Finds the student of a submission in the roster. If the evidence is ambiguous or contradicts itself, it finds nobody. */
 
 import { type Bilingual, inBoth } from '../../lab/bilingual.ts'
+import { partsOf } from '../../lab/node/grade/senders.ts'
 import { studentNumberOf } from '../../lab/sharing/student.ts'
 import { getOrInsert } from '../../world/maps.ts'
 import type { Result } from './results.ts'
 import type { Enrolled } from './roster.ts'
 
-export type Match = { readonly student: Enrolled } | { readonly problem: Bilingual }
+/** `doubts` name what the submission says of its author and the roster does not confirm. */
+export type Match =
+  | { readonly student: Enrolled; readonly doubts: readonly Bilingual[] }
+  | { readonly problem: Bilingual }
 
 const unknown = inBoth('nobody in the roster has this name or number', '명단에 이 이름이나 학번이 없습니다')
 
@@ -27,7 +31,8 @@ export function matcherOf(students: readonly Enrolled[]): (result: Result) => Ma
   const byName = indexOf(students, ({ name, login, email }) =>
     [...ordersOf(name), login, email, email.split('@')[0]!].map(squashed),
   )
-  return ({ name, number, sender, files }) => {
+  return (result) => {
+    const { name, number, sender, files } = result
     const aliased = [files, number, name, sender.name].map((text) => byAlias(squashed(text))).find(isSome) ?? []
     const numbered = byNumber(numberKey(number))
     // Moodle's ids are those of one assignment, and may equal those of Canvas's users by chance.
@@ -40,8 +45,9 @@ export function matcherOf(students: readonly Enrolled[]): (result: Result) => Ma
     // An alias settles a doubt. A path such as `attempts.txt` may recur in a submission that is clearly another student's.
     const isClear = found.length === 1 && numbered.length > 0 && evidence.length > 1
     const isContradicted = isClear && found[0] !== aliased[0]
-    if (aliased.length === 1 && !isContradicted) return { student: aliased[0]! }
-    if (aliased.length !== 1 && found.length === 1) return { student: found[0]! }
+    if (aliased.length === 1 && !isContradicted) return { student: aliased[0]!, doubts: [] }
+    if (aliased.length !== 1 && found.length === 1)
+      return matchTo(found[0]!, result, evidence.length === 1 && numbered.length > 0)
     const candidates = [...new Set([...aliased, ...evidence.flat(), ...named])].map(labelOf).join('; ')
     if (candidates === '') return { problem: unknown }
     return {
@@ -51,6 +57,45 @@ export function matcherOf(students: readonly Enrolled[]): (result: Result) => Ma
       ),
     }
   }
+}
+
+/** Anybody can type a number, so it does not overrule a name that is clearly somebody else's. */
+function matchTo(student: Enrolled, { name, number, sender, files }: Result, isOnlyByNumber: boolean): Match {
+  const isPath = name === files || (number !== '' && name.includes(number))
+  const typed = likenessOf(
+    isPath
+      ? partsOf(name)
+          .at(-1)!
+          .replace(/\.\w+$/, '')
+      : name,
+    student,
+  )
+  const label = labelOf(student)
+  if (isOnlyByNumber && typed === 'other' && !isPath) {
+    return {
+      problem: inBoth(`it has the number of ${label}, but another name`, `학번은 ${label}의 것이지만 이름이 다릅니다`),
+    }
+  }
+  const others = new Set([
+    ...(typed === 'same' ? [] : [name]),
+    ...(likenessOf(sender.name, student) === 'same' ? [] : [sender.name]),
+  ])
+  const doubts = [...others].map((other) =>
+    inBoth(`${files} is counted, but has the name ${other}`, `${files}: 반영했지만 이름이 다릅니다(${other})`),
+  )
+  return { student, doubts }
+}
+
+/** A part of the student's name is the same. It is unclear if only some words agree, or if the scripts differ. */
+function likenessOf(name: string, { name: own, login, email, aliases }: Enrolled): 'same' | 'unclear' | 'other' {
+  const wordsOf = (text: string) => text.split(/[^\p{L}\p{M}]+/u).flatMap((word) => squashed(word) || [])
+  const known = [...ordersOf(own), login, email.split('@')[0]!, ...aliases].map(squashed)
+  const words = wordsOf(name)
+  const agreeing = words.filter((word) => known.some((each) => each.includes(word)))
+  if (agreeing.length === words.length || wordsOf(own).every((word) => squashed(name).includes(word))) return 'same'
+  const isLatin = (text: string): boolean => /\p{Script=Latin}/u.test(text)
+  const sharesWord = words.some((word) => wordsOf(own).includes(word))
+  return sharesWord || isLatin(name) !== isLatin(own) ? 'unclear' : 'other'
 }
 
 export function labelOf({ name, number, login, email }: Enrolled): string {

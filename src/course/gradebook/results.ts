@@ -1,5 +1,6 @@
 /** The grades in a CSV of `samsa grade`, whether it is of the lab, the assignments or the project. */
 
+import { type Bilingual, inBoth } from '../../lab/bilingual.ts'
 import { lessons } from '../../lab/lessons/table.ts'
 import { InvalidPaths } from '../../lab/node/grade/problems.ts'
 import { senderOf } from '../../lab/node/grade/senders.ts'
@@ -42,6 +43,8 @@ export interface Result {
   /** Without the items that were not tried or not run. */
   readonly points: ReadonlyMap<Item, number>
   readonly notes: readonly string[]
+  /** What the lecturer should know about how it is counted. */
+  readonly doubts: readonly Bilingual[]
 }
 
 export interface Results {
@@ -67,7 +70,7 @@ export function resultsIn(path: string, text: string): Results {
         `${path}: the column "${name}" is repeated, or is no task or stage; remove it, or grade again`,
       )
     })
-  const rows = table.rows.map(({ number: row, cells }): Result => {
+  const rows = table.rows.map(({ number: row, cells, isShort }): Result => {
     const cell = (name: string) => cells[header.indexOf(name)] ?? ''
     const points = columns
       .filter(({ name }) => cell(name) !== '')
@@ -77,6 +80,19 @@ export function resultsIn(path: string, text: string): Results {
         if (/^\d+([.,]\d{1,2})?$/.test(text) && value <= item.pointsMax) return [item, value] as const
         throw new InvalidPaths(`${path}: row ${row} has "${text}" for ${item.name}; give 0 to ${item.pointsMax} points`)
       })
+    const totalName = header.includes('solved') ? 'solved' : 'points'
+    const total = cell(totalName)
+    const sum = Math.round(100 * points.reduce((all, [, value]) => all + value, 0)) / 100
+    const isSum = Number(total.replace(',', '.')) === sum
+    // A spreadsheet leaves out only empty cells, and a row without a total has a note.
+    if (isShort && (total === '' ? cell('note') === '' : !isSum)) {
+      const problem = `has fewer cells than the header, and its grades do not add up to its "${totalName}"`
+      throw new InvalidPaths(`${path}: row ${row} ${problem}, so grades may be missing; copy it again, or grade again`)
+    }
+    const unusedTotal = inBoth(
+      `${path}, row ${row}: "${totalName}" is ${total}, but its tasks or stages add up to ${sum}. Only these count, so correct them to change the grade`,
+      `${path} ${row}행: "${totalName}" 열은 ${total}이지만 과제나 단계의 합은 ${sum}입니다. 과제나 단계의 점수만 반영하므로 성적을 바꾸려면 그 점수를 고치세요`,
+    )
     const files = cell('files') || cell('submission')
     const sender = senderOf(files)
     return {
@@ -86,6 +102,7 @@ export function resultsIn(path: string, text: string): Results {
       files,
       points: new Map(points),
       notes: cell('note').split(' | ').filter(Boolean),
+      doubts: total === '' || isSum ? [] : [unusedTotal],
     }
   })
   return { items: columns, rows }

@@ -7,10 +7,19 @@ import { InvalidPaths } from '../../lab/node/grade/problems.ts'
 
 export interface Table {
   readonly header: readonly string[]
-  /** Without the empty ones. A row has as many cells as the header. `number` counts from 1, as a spreadsheet does. */
-  readonly rows: readonly { readonly number: number; readonly cells: readonly string[] }[]
+  /** Without the empty ones. */
+  readonly rows: readonly Row[]
   /** Whether the text ends within a row. A spreadsheet may leave out the last empty cells, but it ends the line. */
   readonly isCutOff: boolean
+}
+
+export interface Row {
+  /** It counts from 1, as a spreadsheet does. */
+  readonly number: number
+  /** As many as the header has. */
+  readonly cells: readonly string[]
+  /** Whether the file lacks the last of them. */
+  readonly isShort: boolean
 }
 
 const TITLE_ROWS_MAX = 20
@@ -42,7 +51,11 @@ export function tableIn(
     )
   return {
     header,
-    rows: rows.map(({ number, cells }) => ({ number, cells: header.map((_, index) => cells[index] ?? '') })),
+    rows: rows.map(({ number, cells }) => ({
+      number,
+      cells: header.map((_, index) => cells[index] ?? ''),
+      isShort: cells.length < header.length,
+    })),
     isCutOff:
       !/[\r\n]/.test(text.slice(text.trimEnd().length)) && rows.length > 0 && rows.at(-1)!.cells.length < header.length,
   }

@@ -76,6 +76,7 @@ describe('a submission', () => {
     ["another student's number", 'Ada Lovelace', 'lab.txt', '2024002'],
     ['a number that nobody has', 'Ada Lovelace', 'lab.txt', '777777'],
     ["another student's upload", 'Ada', 'kimmin_12_901_lab.txt', '0123456'],
+    ["a stranger's name and a student's number", 'Grace Hopper', 'lab.txt', '0123456'],
     ['an unknown name', 'Eve', 'lab.txt', ''],
   ] as const)('with %s gives nobody points', ([, name, files, number]) => {
     expect(solvers(name, files, number)).toEqual(['unmatched'])
@@ -83,6 +84,23 @@ describe('a submission', () => {
 
   test("with a mistyped number belongs to its uploader, and Moodle's id is not taken for Canvas's", () => {
     expect(solvers('Ada', 'Ada Lovelace_12_assignsubmission_file/lab.txt', '777777')).toEqual(['0123456'])
+  })
+
+  test.for([
+    ['김민수', '1', 'unmatched'],
+    ['민지', '1', 'counted'],
+    ['Minji Kim', '1', 'noted'],
+    ['lovelace', '2', 'counted'],
+    ['Augusta Ada Lovelace', '2', 'counted'],
+    ['Ada Hopper', '2', 'noted'],
+    ['2_hopper', '2', 'noted'],
+    ['Grace', '2', 'unmatched'],
+  ])('with the name %s and the number %s is %s', ([name, number, outcome]) => {
+    const grades = `student,files,solved,offsets 1,number,note\n${name},lab.txt,1,1,${number},`
+    const book = bookOf('name,number\n김민지,1\nAda Lovelace,2', { lab: 1 }, grades)
+    expect(book.entries.some(({ total }) => total > 0)).toBe(outcome !== 'unmatched')
+    expect(gradebookText(book, 'en').includes(`name ${name}`)).toBe(outcome === 'noted')
+    expect(gradebookCsv(book, 'moodle', 'ko').includes(`(${name})`)).toBe(outcome === 'noted')
   })
 
   test('belongs to the student whose alias is its path', () => {
@@ -131,6 +149,9 @@ test.for([
 test.for([
   [CANVAS, /is not a file of "samsa grade --csv"/],
   [LAB.slice(0, LAB.indexOf(',,,,,')), /ends within its last row/],
+  [LAB.replace(/,2,1,1,.*/, ',2,1'), /row 2 has fewer cells than the header/],
+  [LAB.replace(/,2,1,1,.*/, ''), /row 2 has fewer cells than the header/],
+  [COURSE.replace(/,6,0,0,2,.*/, ',6,0,0,2'), /row 3 has fewer cells than the header/],
   [LAB.replace('offsets 4', 'bonus'), /the column "bonus"/],
   [LAB.replace('2,1,1', '2,5,1'), /row 2 has "5" for offsets 1; give 0 to 1 points/],
 ] as const)('grades that samsa cannot have written are refused: %#', ([text, message]) => {
@@ -139,6 +160,16 @@ test.for([
 
 test.for(['"late\nBob,2,', '"late\n"Ray, Bob",2,'])('a quote that is not closed hides no later row: %j', (rest) => {
   expect(() => rosterIn('roster.csv', `name,number,note\nAda,1,${rest}\n`)).toThrow('a cell in line 2 has a quote')
+})
+
+test.for([
+  [LAB.replace('ada.txt,2', 'ada.txt,4'), 'lab', 75, 'row 2: "solved" is 4, but its tasks or stages add up to 2'],
+  [COURSE.replace('b/ada,6', 'b/ada,9'), 'log', 60, 'row 3: "points" is 9, but its tasks or stages add up to 6'],
+  [COURSE.replace('b/ada,6,0', 'b/ada,6,2'), 'log', 80, 'row 3: "points" is 6, but its tasks or stages add up to 8'],
+] as const)('a total that differs from its grades is reported: %#', ([text, part, percent, words]) => {
+  const book = bookOf(CANVAS, { [part]: 1 }, text)
+  expect(book.entries[0]!.total).toBe(percent)
+  expect(gradebookText(book, 'en')).toContain(`To check:\n  0123456 Lovelace, Ada: grades.csv, ${words}`)
 })
 
 test('a row of grades may lack its last empty cells, or its line break', () => {
