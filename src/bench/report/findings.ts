@@ -22,7 +22,7 @@ import { transactionQuestion } from './questions/transactions.ts'
 import { byBatching, overallRatio, withBatches } from './ratios.ts'
 import { precisionOf, reliabilityOf, roundTroubles, warningsOf } from './reliability.ts'
 import { isGeneratorLimit, ratioOf, written } from './results.ts'
-import { batchesOf, codecName, listed, ratioText, rough } from './units.ts'
+import { batchesOf, beforeCompression, codecName, listed, ratioText, rough } from './units.ts'
 
 /** The findings below the headline. */
 export function benchDetails(benchmark: ClusterBenchmark): readonly string[] {
@@ -82,7 +82,7 @@ export function mainFinding(benchmark: ClusterBenchmark): string {
   const bound = own.some((result) => written(result).median > written(best).median)
     ? 'at least'
     : boundOf(troublesOf(benchmark))
-  return `${first} writes ${bound} ${rough(written(best).median)} MB/s, in ${batchesOf(batchBytes)} with ${codecName(codec)}.`
+  return `${first} writes ${bound} ${rough(written(best).median)} MB/s${beforeCompression(codec)}, in ${batchesOf(batchBytes)} with ${codecName(codec)}.`
 }
 
 function comparisonsOf(benchmark: ClusterBenchmark): readonly string[] {

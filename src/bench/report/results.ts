@@ -43,6 +43,11 @@ export function sustainedMegabytes({ recordsPerSecond, meanRecordBytes }: Sustai
   return (recordsPerSecond * meanRecordBytes) / 1e6
 }
 
+/** The MB/s of its batches as they were sent and stored, after compression. */
+export function sentMegabytes({ bytes, tookMs }: SustainedRateResult): number {
+  return bytes / tookMs / 1e3
+}
+
 /** The ratio of two figures of the same rounds. */
 export function ratioOf(mine: Summary | undefined, theirs: Summary | undefined): Interval | undefined {
   const ratios = ratiosOf(mine, theirs)

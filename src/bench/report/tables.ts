@@ -7,7 +7,16 @@ import { variationOf } from '../cluster/sweep-points.ts'
 import { isVague } from '../figures/estimate.ts'
 import { differenceOf, type Interval, type Summary } from '../figures/statistics.ts'
 import { isFair } from './fairness.ts'
-import { isGeneratorLimit, megabytesOf, percentileOf, ratioOf, scaled, sustainedMegabytes, written } from './results.ts'
+import {
+  isGeneratorLimit,
+  megabytesOf,
+  percentileOf,
+  ratioOf,
+  scaled,
+  sentMegabytes,
+  sustainedMegabytes,
+  written,
+} from './results.ts'
 import { digits, rate, ratioText, sizeName, withInterval } from './units.ts'
 
 export interface BenchTable {
@@ -79,9 +88,20 @@ function sustainedTable({ sustained = [] }: ClusterBenchmark): BenchTable {
   const rows = sustained.map((each) => [
     ...[each.target, sizeName(each.shape.batchBytes), each.shape.codec, rate(each.recordsPerSecond)],
     `${isGeneratorLimit(each.generatorBusy) ? '* ' : ''}${digits(sustainedMegabytes(each))}`,
+    digits(sentMegabytes(each)),
     ...[digits(each.tookMs / 1_000), digits(each.bytes / 1e9), each.reachedDisk ? 'yes' : 'not seen'],
   ])
-  const titles = ['target', 'batch', 'codec', 'records/s', 'written MB/s', 'seconds', 'GB sent', 'on the disk']
+  const titles = [
+    'target',
+    'batch',
+    'codec',
+    'records/s',
+    'MB/s before compression',
+    'MB/s sent',
+    'seconds',
+    'GB sent',
+    'on the disk',
+  ]
   return { title: 'Sustained rate', titles, rows }
 }
 

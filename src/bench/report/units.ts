@@ -74,3 +74,8 @@ export function codecName(codec: string): string {
 export function networkName(megabits: number): string {
   return megabits >= 1_000 ? `${megabits / 1_000} Gbit/s` : `${megabits} Mbit/s`
 }
+
+/** What follows a rate in MB/s, which counts the records as they were before compression. */
+export function beforeCompression(codec: string): string {
+  return codec === 'none' ? '' : ' before compression'
+}

@@ -5,8 +5,8 @@ import type { ClusterBenchmark, SustainedRateResult } from '../../cluster/cluste
 import { pointKey } from '../../cluster/sweep-points.ts'
 import { sweepOf } from '../../cluster/sweep-results.ts'
 import { isVague } from '../../figures/estimate.ts'
-import { isGeneratorLimit, sustainedMegabytes, written } from '../results.ts'
-import { batchesOf, codecName, percent, rough } from '../units.ts'
+import { isGeneratorLimit, sentMegabytes, sustainedMegabytes, written } from '../results.ts'
+import { batchesOf, beforeCompression, codecName, percent, rough } from '../units.ts'
 import { byTarget, pointOf, type Question } from './question.ts'
 
 /** Says which kind of rate the headline has, and gives the other. Empty if there is no rate. */
@@ -19,11 +19,11 @@ export function burstSentence(benchmark: ClusterBenchmark): readonly string[] {
 }
 
 function sustainedText(result: SustainedRateResult): string {
-  const { target, tookMs, reachedDisk } = result
-  const rate = `${rough(sustainedMegabytes(result))} MB/s`
-  return reachedDisk
-    ? `${target} sustained ${rate} to the disk`
-    : `${target} kept up ${rate} for ${duration(tookMs)}, perhaps only into memory`
+  const { target, shape, tookMs, reachedDisk } = result
+  const rate = `${rough(sustainedMegabytes(result))} MB/s${beforeCompression(shape.codec)}`
+  if (!reachedDisk) return `${target} kept up ${rate} for ${duration(tookMs)}, perhaps only into memory`
+  if (shape.codec === 'none') return `${target} sustained ${rate} to the disk`
+  return `${target} sustained ${rate} (${rough(sentMegabytes(result))} MB/s to the disk)`
 }
 
 export function sustainedQuestion(benchmark: ClusterBenchmark): Question | undefined {

@@ -120,6 +120,10 @@ test('the sustained rate stands beside the bursts, and claims the disk only if t
   expect(benchVerdict(report).headline).toMatch(
     /bursts of 150 ms. At its best point, samsa sustained 60 MB\/s to the disk, and other kept up 60 MB\/s for 10.0 s, perhaps only into memory.$/,
   )
+  const compressed = [{ ...sustained[0]!, shape: { ...shape, codec: 'lz4' as const }, bytes: 2e8 }]
+  expect(benchVerdict({ ...report, sustained: compressed }).headline).toMatch(
+    /samsa sustained 60 MB\/s before compression \(20 MB\/s to the disk\).$/,
+  )
   expect(benchDetails(report).join()).toContain('40 % of its 150 MB/s in bursts')
   expect(benchCsv(report).match(/sustained_re\w+,\d+/g)).toEqual([
     ...[

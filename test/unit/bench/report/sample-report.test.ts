@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
 import type { ClusterBenchmark } from '../../../../src/bench/cluster/cluster-benchmark.ts'
 import { benchPage } from '../../../../src/bench/report/bench-page.ts'
-import { mainFinding } from '../../../../src/bench/report/findings.ts'
+import { benchVerdict, mainFinding } from '../../../../src/bench/report/findings.ts'
 import { benchPicture } from '../../../../src/bench/report/picture.ts'
 import { sustainedPage } from '../../../../src/bench/report/sustained/page.ts'
 import { loadValueCharts } from '../../../../src/render/value-chart.ts'
@@ -21,6 +21,10 @@ const sample: ClusterBenchmark = resultOf('benchmark')
 test('the page of the sample benchmark matches its figures', async () => {
   const page = benchPage(sample, await loadValueCharts())
   await expect(page).toMatchFileSnapshot(fileURLToPath(new URL('reports/samples/benchmark/index.html', root)))
+})
+
+test('the stored headline of the sample benchmark matches its figures', () => {
+  expect(resultOf('benchmark').verdict).toEqual(benchVerdict(sample))
 })
 
 test('performance.md quotes the ratios of the sample benchmark', () => {
