@@ -2,11 +2,16 @@
 
 import { basename } from 'node:path'
 import { expect, test } from 'vitest'
+import { ProducerState } from '../../../../src/broker/log/producers/producer-state.ts'
 import { nodeHost } from '../../../../src/campaign/node-host.ts'
+import { crc32c } from '../../../../src/compression/crc32c.ts'
 import { cueOf } from '../../../../src/course/lectures/cue.ts'
 import { slidesOf } from '../../../../src/course/lectures/lecture.ts'
 import { recordScene } from '../../../../src/lab/running/scene-run.ts'
 import { type Challenge, solvedAtUs } from '../../../../src/lab/tasks/task.ts'
+import { readBatchHeader } from '../../../../src/protocol/record-batch.ts'
+import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
+import { allRules } from '../../../../src/sim/mutants/rules.ts'
 import { everyNth } from '../../../support/amount.ts'
 import { filesIn, read as readSource } from '../../../support/source-tree.ts'
 
@@ -47,6 +52,51 @@ test.for(english)('%s has a live scene, a reading, and a place in the source tha
   const source = read(names.pop()!)
   expect(names).not.toEqual([])
   for (const name of names) expect(source).toMatch(new RegExp(`^( {2}|export (async )?\\w+ )${name}\\b`, 'm'))
+})
+
+test("the slide with the broker's rule has a row for each case that the exam asks about", () => {
+  const rowsOf = (path: string, title: string) =>
+    slidesOf(read(`course/lectures/${path}`))
+      .find(({ markdown }) => markdown.includes(title))!
+      .markdown.match(/^\|.*/gm)!
+      .slice(2)
+      .map((row) =>
+        row
+          .split('|')
+          .slice(1, 3)
+          .map((cell) => cell.trim()),
+      )
+  const rows = rowsOf('06-retries.md', "The broker's rule")
+  expect(rowsOf('06-retries.ko.md', '브로커의 판단 규칙')).toHaveLength(rows.length)
+  const state = new ProducerState(allRules.log)
+  const headerOf = (producerEpoch: number, baseSequence: number) => {
+    const records = [{ timestamp: 0, key: null, value: null }]
+    return readBatchHeader(
+      encodeBatch({ baseOffset: 0, records, producerId: 1, producerEpoch, baseSequence }, crc32c),
+      0,
+    )
+  }
+  for (const sequence of [0, 1]) state.remember(headerOf(1, sequence))
+  for (const epoch of [0, 1, 2]) {
+    for (const sequence of [0, 1, 2, 3]) {
+      const fits: Record<string, boolean> = {
+        'has an older epoch': epoch < 1,
+        'has a newer epoch': epoch > 1,
+        "equals one of the producer's last five": sequence < 2,
+        'begins with the next sequence number': sequence === 2,
+        'begins with any other': true,
+      }
+      const kinds: Record<string, string> = {
+        'appends it': 'append',
+        'appends it only if it begins with 0': sequence === 0 ? 'append' : 'refused',
+        'acknowledges it again': 'duplicate',
+      }
+      const [, does] = rows.find(([batch]) => fits[batch!])!
+      expect(kinds[does!] ?? 'refused', `${epoch}, ${sequence}`).toBe(
+        state.checkSequence(headerOf(epoch, sequence)).kind,
+      )
+    }
+  }
 })
 
 const solving = [...new Set(english.flatMap((path) => scenesIn(read(path))))].filter((text) => text.includes('task='))
