@@ -56,6 +56,25 @@ test('the story leads to each moment of it', async ({ skip }) => {
   expect(await page.read(badTexts)).toEqual([])
 })
 
+test('on a phone, the logs run from left to right, and the mark covers no words', async ({ skip }) => {
+  skip(whyNoChromium !== undefined, whyNoChromium)
+  await page.look({ width: 390, height: 844 })
+  await page.until(`document.querySelectorAll('#logs .marked').length > 1`)
+  type Box = Record<'left' | 'right' | 'top' | 'bottom', number>
+  const boxesOf = (selector: string) =>
+    page.read<Box[]>(
+      `[...document.querySelectorAll('${selector}')].map((each) => each.getBoundingClientRect().toJSON())`,
+    )
+  const batches = await boxesOf('#logs .batch')
+  const lefts = batches.filter(({ top }) => top === batches[0]!.top).map(({ left }) => left)
+  expect(lefts.at(-1)! - lefts[0]!).toBeGreaterThan(100)
+  const words = await boxesOf('#logs text:not(.count, .middle)')
+  const overlap = (a: Box, b: Box) =>
+    a.left < b.right && b.left < a.right && a.top + 1 < b.bottom && b.top + 1 < a.bottom
+  expect((await boxesOf('#logs .marked')).filter((mark) => words.some((box) => overlap(mark, box)))).toEqual([])
+  await page.look({ width: 1280, height: 720 })
+})
+
 test('the correct broker violates no invariant with the same plan', async ({ skip }) => {
   skip(whyNoChromium !== undefined, whyNoChromium)
   await page.click('#correct')

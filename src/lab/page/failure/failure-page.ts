@@ -214,8 +214,8 @@ export class FailurePage {
     elementOf('time').textContent = `${(atUs / 1_000_000).toFixed(3)} s`
     elementOf('play').textContent = isPlaying ? 'Pause' : 'Play'
     const logs = document.querySelector<SVGSVGElement>('#logs')!
-    logs.style.height = `${tableHeightOf(lines)}px`
     const { width } = logs.getBoundingClientRect()
+    logs.style.height = `${tableHeightOf(lines, width)}px`
     const cuts = shown.cuts.filter((cut) => cut.atUs <= atUs)
     drawShapes(logs, logTable({ picture: recording.pictureAt(atUs), lines, cuts, marked, width }))
     if (!elementOf('traffic').hidden) this.#drawDiagram(shown)

@@ -2,7 +2,8 @@
  * The logs of one partition at a moment: a line for each replica, and below them the records that group members have
  * processed. All lines share one offset axis, and each marks the offset that the violation concerns.
  *
- * The lines are thin, so that nine nodes fit. The details that a lesson shows beside its strips are in columns here.
+ * The lines are thin, so that nine nodes fit. The details that a lesson shows beside its strips are in columns here. On a
+ * narrow screen they are above each log instead.
  */
 
 import { offsetRange } from '../../../sim/story/narration.ts'
@@ -53,12 +54,21 @@ const NAME_WIDTH = 90
 const ROLE_WIDTH = 146
 const NUMBERS_WIDTH = 160
 
-function lineHeightOf(lines: readonly TableLine[]): number {
-  return lines.length > 5 ? LINE.many : LINE.few
+/** With less room than this between the columns, the words go above the log. */
+const LOG_WIDTH_MIN = 240
+const WORDS_HEIGHT = 18
+
+/** `above` is the height of the words above each log. The logs span `[left, right]`. */
+function layoutOf(lines: readonly TableLine[], width: number) {
+  const left = NAME_WIDTH + ROLE_WIDTH
+  const right = width - NUMBERS_WIDTH
+  if (right - left < LOG_WIDTH_MIN) return { left: 2, right: width - 2, height: LINE.many, above: WORDS_HEIGHT }
+  return { left, right, height: lines.length > 5 ? LINE.many : LINE.few, above: 0 }
 }
 
-export function tableHeightOf(lines: readonly TableLine[]): number {
-  return HEAD + lines.length * lineHeightOf(lines) + 2
+export function tableHeightOf(lines: readonly TableLine[], width: number): number {
+  const { height, above } = layoutOf(lines, width)
+  return HEAD + lines.length * (above + height) + 2
 }
 
 /**
@@ -82,17 +92,18 @@ export function logTable(moment: TableMoment): readonly Shape[] {
   const { picture, lines, cuts, marked, width } = moment
   const formerEnds = new Map(cuts.map(({ node, formerEnd }) => [node, formerEnd]))
   const [first, end] = offsetsSeen(moment, formerEnds.values())
-  const left = NAME_WIDTH + ROLE_WIDTH
-  const step = (width - left - NUMBERS_WIDTH) / (end - first)
-  const height = lineHeightOf(lines)
+  const { left, right, height, above } = layoutOf(lines, width)
+  const step = (right - left) / (end - first)
+  const topOf = (index: number): number => HEAD + above + index * (above + height)
   const x = (offset: number): number =>
     Math.round((left + (Math.min(end, Math.max(first, offset)) - first) * step) * 10) / 10
   const shapes: Shape[] = [text('numbers', width, 14, 'watermark / log end', 'head right')]
   for (const [index, line] of lines.entries()) {
-    const top = HEAD + index * height
-    const at = { top, height, x, step, range: [first, end] as const }
+    const top = topOf(index)
+    const wordsY = above === 0 ? top + height / 2 + 4 : top - 2
+    const at = { top, height, wordsY, x, step, range: [first, end] as const }
     const key = line.name
-    shapes.push(text(`${key} name`, 0, top + height / 2 + 4, line.name, 'name'))
+    shapes.push(text(`${key} name`, 0, wordsY, line.name, 'name'))
     if (line.node !== undefined) {
       const endOffset = picture.replicas.get(line.node)?.endOffset ?? 0
       shapes.push(
@@ -101,31 +112,38 @@ export function logTable(moment: TableMoment): readonly Shape[] {
       )
     } else if (line.client !== undefined) shapes.push(...ofMember(key, line.client, picture, at, width))
   }
-  if (marked !== undefined) {
-    const place = { x: x(marked) - 1, y: HEAD - 4, width: Math.max(4, step + 2), height: lines.length * height + 4 }
-    shapes.push(
-      { key: 'marked', tag: 'rect', attributes: { ...place, class: 'marked' } },
-      text('marked name', x(marked) + step / 2, 14, `offset ${marked}`, 'marked-name middle'),
-    )
+  if (marked === undefined) return shapes
+  const frame = (key: string, y: number, high: number): Shape => {
+    const place = { x: x(marked) - 1, y, width: Math.max(4, step + 2), height: high }
+    return { key, tag: 'rect', attributes: { ...place, class: 'marked' } }
   }
-  return shapes
+  const name = `offset ${marked}`
+  if (above === 0) {
+    const whole = frame('marked', HEAD - 4, lines.length * height + 4)
+    return [...shapes, whole, text('marked name', x(marked) + step / 2, 14, name, 'marked-name middle')]
+  }
+  // One frame around all logs would cross the words between them.
+  const frames = lines.map((line, index) => frame(`${line.name} marked`, topOf(index) + 2, height - 4))
+  return [...shapes, ...frames, text('marked name', 0, 14, name, 'marked-name')]
 }
 
 interface Place {
   readonly top: number
   readonly height: number
+  /** The baseline of the name, the role and the numbers. */
+  readonly wordsY: number
   readonly x: (offset: number) => number
   readonly step: number
   readonly range: readonly [first: number, end: number]
 }
 
 function ofReplica(key: string, node: number, picture: Picture, place: Place, width: number): readonly Shape[] {
-  const { top, height, x, range } = place
+  const { top, height, wordsY, x, range } = place
   const replica = picture.replicas.get(node)
   const state = picture.nodes.get(node) ?? 'down'
   const baseline = top + height / 2 + 4
   const part = state === 'ready' || state === 'starting' ? partOf(replica, state) : 'down'
-  const shapes = [text(`${key} part`, NAME_WIDTH, baseline, part, partClass(part))]
+  const shapes = [text(`${key} part`, NAME_WIDTH, wordsY, part, partClass(part))]
   if (replica === undefined) return shapes
   const { batches, highWatermark, endOffset } = replica
   for (const { baseOffset, endOffset: behind, epoch } of batches) {
@@ -142,7 +160,7 @@ function ofReplica(key: string, node: number, picture: Picture, place: Place, wi
   }
   shapes.push(
     bar(`${key} watermark`, x(highWatermark), place, 'watermark'),
-    text(`${key} numbers`, width, baseline, `${highWatermark} / ${endOffset}`, 'right'),
+    text(`${key} numbers`, width, wordsY, `${highWatermark} / ${endOffset}`, 'right'),
   )
   return shapes
 }
@@ -175,12 +193,11 @@ function partClass(part: string): string {
 
 /** Draws a cell for each record, which shows whether processing started once or several times, and whether it finished. */
 function ofMember(key: string, client: string, picture: Picture, place: Place, width: number): readonly Shape[] {
-  const { top, height, x, step, range } = place
+  const { top, height, wordsY, x, step, range } = place
   const member = picture.members.get(client)
-  const baseline = top + height / 2 + 4
   const work = member?.work
   const shapes = [
-    text(`${key} part`, NAME_WIDTH, baseline, memberState(member), member?.state === 'gone' ? 'is-down' : ''),
+    text(`${key} part`, NAME_WIDTH, wordsY, memberState(member), member?.state === 'gone' ? 'is-down' : ''),
   ]
   for (
     let offset = Math.max(range[0], work?.baseOffset ?? 0);
@@ -194,7 +211,7 @@ function ofMember(key: string, client: string, picture: Picture, place: Place, w
   return [
     ...shapes,
     bar(`${key} committed`, x(picture.committedOffset), place, 'watermark'),
-    text(`${key} numbers`, width, baseline, `group at ${picture.committedOffset}`, 'right'),
+    text(`${key} numbers`, width, wordsY, `group at ${picture.committedOffset}`, 'right'),
   ]
 }
 
