@@ -223,12 +223,7 @@ const explainers: { readonly [Kind in Change['kind']]: Explainer<Kind> } = {
     code: codePlaces.elect,
   }),
   appended: ({ node, batch }, { before, it }) => {
-    const log = before.replicas.get(node)
-    const isLeader = log?.role === 'leader'
-    // If a power loss takes the partition's whole directory, no recovery reports it: the log just starts again.
-    if (isLeader && batch.baseOffset < log.endOffset) {
-      return lossOf(rangeOf({ baseOffset: batch.baseOffset, endOffset: log.endOffset }), it)
-    }
+    const isLeader = before.replicas.get(node)?.role === 'leader'
     return {
       what: it(`appends ${rangeOf(batch)}`, `오프셋 ${asObject(rangeOf(batch))} 기록했습니다`),
       why: isLeader

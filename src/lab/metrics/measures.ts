@@ -1,7 +1,7 @@
 /** Numbers read from a recorded scene at one moment. The metrics on the page and the tasks use the same ones. */
 
-import { leadingReplica, type Picture, recordsOf } from '../recording/picture.ts'
-import { picturesAt, type RecordedScene } from '../recording/recorded-scene.ts'
+import { leadingReplica, type Picture, type Replica, recordsOf } from '../recording/picture.ts'
+import { type Delivery, picturesAt, type RecordedScene } from '../recording/recorded-scene.ts'
 import { machinesOf } from '../scenes/scene.ts'
 
 /** Rates and averages cover this much time before the moment. */
@@ -15,21 +15,45 @@ export function sumOverPartitions(
   return sum([...picturesAt(run, atUs)].map(([name, picture]) => count(picture, name)))
 }
 
+/** A record that was sent with acks=0 and is in no log is on its way for this long. */
+const TRANSIT_US = 1_000_000
+
 /** Acknowledged records that the leader does not have, unless retention or compaction deleted them. With acks=0 nothing is acknowledged. */
 export function lostRecords(run: RecordedScene, atUs: number): number {
+  return sumOverPartitions(run, atUs, (picture, name) =>
+    missingFrom(leadingReplica(picture), deliveriesTo(run, atUs, name)),
+  )
+}
+
+/** Like `lostRecords`, but with those that were sent with acks=0. A partition without a leader is judged by its last one. */
+export function missingRecords(run: RecordedScene, atUs: number): number {
   return sumOverPartitions(run, atUs, (picture, name) => {
-    const log = leadingReplica(picture)
-    if (log === undefined) return 0
-    const stored = new Set(recordsOf(log).map(({ value }) => value))
-    return run.deliveries.filter(({ partition, acknowledgedUs, offset = -1, value }) => {
-      return (
-        partition === name &&
-        acknowledgedUs <= atUs &&
-        offset >= Math.max(log.startOffset, log.cleanedEnd) &&
-        !stored.has(value)
-      )
-    }).length
+    const offsets = new Map<string, number>()
+    let leader = -1
+    for (const { atUs: thenUs, change } of run.partitions.get(name)!.steps) {
+      if (thenUs > atUs) break
+      if (change.kind === 'committed' && change.leader >= 0) leader = change.leader
+      if (change.kind !== 'appended') continue
+      for (const { value, offset } of change.batch.content?.records ?? []) offsets.set(value, offset)
+    }
+    const placed = deliveriesTo(run, atUs, name).map(({ value, offset, acknowledgedUs }) => {
+      const isOverdue = acknowledgedUs + TRANSIT_US <= atUs
+      return { value, offset: offset ?? offsets.get(value) ?? (isOverdue ? Number.POSITIVE_INFINITY : undefined) }
+    })
+    return missingFrom(picture.replicas.get(leader), placed)
   })
+}
+
+function deliveriesTo({ deliveries }: RecordedScene, atUs: number, name: string): readonly Delivery[] {
+  return deliveries.filter(({ partition, acknowledgedUs }) => partition === name && acknowledgedUs <= atUs)
+}
+
+/** A record without an offset does not count. */
+function missingFrom(log: Replica | undefined, records: readonly Pick<Delivery, 'value' | 'offset'>[]): number {
+  if (log === undefined) return 0
+  const stored = new Set(recordsOf(log).map(({ value }) => value))
+  const keptFrom = Math.max(log.startOffset, log.cleanedEnd)
+  return records.filter(({ value, offset = -1 }) => offset >= keptFrom && !stored.has(value)).length
 }
 
 /** Records in a leader's log that repeat an earlier one. */

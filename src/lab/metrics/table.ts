@@ -8,7 +8,7 @@ import { picturesAt, type RecordedScene } from '../recording/recorded-scene.ts'
 import {
   duplicateRecords,
   lagOf,
-  lostRecords,
+  missingRecords,
   type ProducerCost,
   partitionsLedBy,
   processedRecords,
@@ -116,7 +116,7 @@ export const metrics = {
     name: inBoth('Acknowledged', 'ack 받은 레코드'),
     at: ({ deliveries }, atUs) => countWhile(deliveries, ({ acknowledgedUs }) => acknowledgedUs <= atUs),
   },
-  lost: { name: inBoth('Lost records', '유실된 레코드'), at: lostRecords, isAlarming },
+  lost: { name: inBoth('Lost records', '유실된 레코드'), at: missingRecords, isAlarming },
   duplicates: { name: inBoth('Duplicates', '중복 레코드'), at: duplicateRecords, isAlarming },
   unflushed: {
     name: inBoth('Not flushed', '디스크 미기록'),

@@ -1,7 +1,13 @@
 /** The orders that the producers of a scene write, and what the page reads back from the bytes of a batch. */
 
 import { readEndTxnMarker } from '../../protocol/control-records.ts'
-import { type BatchHeader, batchBytes, readBatchHeader } from '../../protocol/record-batch.ts'
+import {
+  type BatchHeader,
+  batchBytes,
+  batchRecordCount,
+  isControlBatch,
+  readBatchHeader,
+} from '../../protocol/record-batch.ts'
 import { decompressBatch } from '../../protocol/record-batch-compression.ts'
 import { decodeRecords } from '../../protocol/records.ts'
 import { decodeUtf8 } from '../../protocol/utf8.ts'
@@ -24,6 +30,11 @@ export interface BatchContent {
   readonly records: readonly StoredRecord[]
   /** The end of a transaction. Such a batch takes one offset, and has no records for applications. */
   readonly marker?: 'commit' | 'abort'
+}
+
+export interface BatchSummary extends Pick<BatchContent, 'marker'> {
+  /** How many records it has for applications. */
+  readonly records: number
 }
 
 const ITEMS = ['green tea', 'notebook', 'desk lamp', 'umbrella', 'headphones', 'backpack', 'rice cooker']
@@ -59,11 +70,18 @@ export function bytesOfValue(text: string): Uint8Array {
   return Uint8Array.from(text.split(' '), (digits) => Number.parseInt(digits, 16))
 }
 
+/** What can be said of a batch without reading its records. */
+export function summaryOf(batch: Uint8Array): BatchSummary {
+  if (!isControlBatch(batch, 0)) return { records: batchRecordCount(batch, 0) }
+  const marker = readEndTxnMarker(batch, 0)
+  return { records: 0, ...(marker && { marker: marker.isAborted ? 'abort' : 'commit' }) }
+}
+
 /** Keeps no reference to the bytes. */
 export function contentOf(batch: Uint8Array): BatchContent {
   const header = readBatchHeader(batch, 0)
-  const marker = header.isControl ? readEndTxnMarker(batch, 0) : undefined
-  if (marker !== undefined) return { header, records: [], marker: marker.isAborted ? 'abort' : 'commit' }
+  const { marker } = summaryOf(batch)
+  if (marker !== undefined) return { header, records: [], marker }
   const plain = decompressBatch(batch, 0, simCodecs)
   if (plain instanceof Error) throw plain
   const text = (bytes: Uint8Array | null) => (bytes === null ? undefined : decodeUtf8(bytes))

@@ -5,7 +5,7 @@ import type { Strike } from '../../sim/plan/plan.ts'
 import type { Moment } from '../../sim/run/onlooker.ts'
 import type { Act } from '../script/act.ts'
 import type { AppNews } from './app-news.ts'
-import type { BatchContent } from './batch-content.ts'
+import type { BatchContent, BatchSummary } from './batch-content.ts'
 
 /** A record batch in a log. */
 export interface Batch {
@@ -16,6 +16,8 @@ export interface Batch {
   readonly epoch: number
   /** Recorded only in scenes. */
   readonly content?: BatchContent
+  /** Recorded in plans, in place of the content. */
+  readonly summary?: BatchSummary
 }
 
 export type NodeState = 'down' | 'starting' | 'ready'

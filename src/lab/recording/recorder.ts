@@ -16,7 +16,7 @@ import type { Fault } from '../../sim/plan/plan.ts'
 import type { SeenMessage } from '../../sim/run/arrivals.ts'
 import type { Moment, Onlooker } from '../../sim/run/onlooker.ts'
 import type { NamedPartition } from '../../sim/story/changed-partitions.ts'
-import { contentOf } from './batch-content.ts'
+import { contentOf, summaryOf } from './batch-content.ts'
 import {
   cargoOfAcknowledgement,
   cargoOfFetch,
@@ -213,7 +213,8 @@ function changesOf(node: number, event: BrokerEvent, hasContent: boolean): reado
     case 'BatchAppended': {
       const epoch = batchLeaderEpoch(event.batch, 0)
       const batch = { baseOffset: event.baseOffset, endOffset: event.endOffset, epoch }
-      return [{ kind: 'appended', node, batch: hasContent ? { ...batch, content: contentOf(event.batch) } : batch }]
+      const inside = hasContent ? { content: contentOf(event.batch) } : { summary: summaryOf(event.batch) }
+      return [{ kind: 'appended', node, batch: { ...batch, ...inside } }]
     }
     case 'LogFlushed':
       return [{ kind: 'flushed', node, endOffset: event.endOffset }]

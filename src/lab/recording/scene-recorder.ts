@@ -15,6 +15,7 @@ import { ByteRecorder, bytesUntil } from './byte-recorder.ts'
 import type { PastEvent } from './causes.ts'
 import type { Change, Step } from './change.ts'
 import { CommittedMetadata } from './committed-metadata.ts'
+import { MissingLogs } from './missing-logs.ts'
 import { ownershipsIn } from './owners.ts'
 import type { Delivery, RecordedScene, SentRecord } from './recorded-scene.ts'
 import { Recorder } from './recorder.ts'
@@ -44,6 +45,7 @@ export class SceneRecorder {
   readonly #voters = new Map<number, VoterWatch>()
   /** The names of share groups' members, by member id. */
   readonly #members = new Map<unknown, string | undefined>()
+  readonly #missingLogs = new MissingLogs()
   /** The act of the current event. */
   #act: Act | undefined
   #begunUs: number | undefined
@@ -103,6 +105,8 @@ export class SceneRecorder {
   }
 
   onBroker(node: number, event: BrokerEvent): void {
+    const missing = this.#missingLogs.shownBy(node, event)
+    if (missing !== undefined) this.#recorder.onLogMissing(this.#moment, node, missing)
     this.#recorder.onBroker(this.#moment, node, event)
     this.#bytes.onBroker(node, event)
     if (isTraced(event)) {

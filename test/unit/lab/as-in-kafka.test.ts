@@ -6,6 +6,7 @@ import { reasonsFor } from '../../../src/lab/explanations/explain-causes.ts'
 import { asObject, asSubject } from '../../../src/lab/explanations/particles.ts'
 import { storyOf } from '../../../src/lab/explanations/story.ts'
 import { lostRecords } from '../../../src/lab/metrics/measures.ts'
+import { metrics } from '../../../src/lab/metrics/table.ts'
 import { leadingReplica, recordsOf } from '../../../src/lab/recording/picture.ts'
 import { picturesAt, type RecordedScene } from '../../../src/lab/recording/recorded-scene.ts'
 import { SceneRun } from '../../../src/lab/running/scene-run.ts'
@@ -32,6 +33,29 @@ test('after the broker has lost records, the producer bumps its epoch and gives 
 test('a log that a power loss has taken entirely is reported as lost', async () => {
   const story = storyOf(await run('log', '7-9 power 1', 12))
   expect(story.map(({ what }) => what.en)).toContain('Broker 1 has lost 0–22.')
+})
+
+test('such a log is shown as empty when its broker is back, without a further append', async () => {
+  const recorded = await run('log', '6.8 kill shop; 7-9 power 1', 12)
+  expect(leadingReplica(lastPicture(recorded))!.endOffset).toBe(0)
+  const shown = [metrics.unflushed, metrics.lost].map(({ at }) => at(recorded, recorded.endUs))
+  expect(shown).toEqual([0, recorded.deliveries.length])
+  expect(recorded.deliveries).not.toEqual([])
+})
+
+test('records that were sent with acks=0 count as lost if the log lacks them, but not while they travel', async () => {
+  const recorded = await run('in-sync', '0 set shop acks 0; 7 isolate 2; 8 kill 2; 14.2 kill shop', 16)
+  const gone = metrics.acknowledged.at(recorded, recorded.endUs) - metrics.stored.at(recorded, recorded.endUs)
+  expect(gone).toBeGreaterThan(0)
+  expect(metrics.lost.at(recorded, recorded.endUs)).toBe(gone)
+  const early = recorded.deliveries.filter(({ acknowledgedUs }) => acknowledgedUs < 7_000_000)
+  expect(new Set(early.map(({ acknowledgedUs }) => metrics.lost.at(recorded, acknowledgedUs)))).toEqual(new Set([0]))
+})
+
+test('a loss is still shown when the partition has no leader', async () => {
+  const recorded = await run('in-sync', '0 set shop acks 1; 7 isolate 2; 8 kill 2; 13 kill 1; 13 kill 3', 18)
+  expect(lastPicture(recorded).leader).toBe(-1)
+  expect(metrics.lost.at(recorded, recorded.endUs)).toBeGreaterThan(0)
 })
 
 test('records without a key change partition after batch.size bytes, not with every batch', async () => {

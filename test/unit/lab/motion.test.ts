@@ -2,6 +2,7 @@
 
 import { beforeAll, describe, expect, test } from 'vitest'
 import { nodeHost } from '../../../src/campaign/node-host.ts'
+import { crc32c } from '../../../src/compression/crc32c.ts'
 import { duplicateRecords, lostRecords } from '../../../src/lab/metrics/measures.ts'
 import { type Film, filmOf } from '../../../src/lab/motion/film/film.ts'
 import { HOP_US } from '../../../src/lab/motion/film/pace.ts'
@@ -9,10 +10,13 @@ import { subjectOfScene } from '../../../src/lab/motion/film/scene-subject.ts'
 import { frameOf } from '../../../src/lab/motion/frame/frame.ts'
 import type { FrameOptions } from '../../../src/lab/motion/frame/shot.ts'
 import type { Shape } from '../../../src/lab/motion/shape.ts'
+import { summaryOf } from '../../../src/lab/recording/batch-content.ts'
 import type { RecordedScene } from '../../../src/lab/recording/recorded-scene.ts'
+import { Recording } from '../../../src/lab/recording/recording.ts'
 import { SceneRun } from '../../../src/lab/running/scene-run.ts'
 import { memberOf, oneBroker, threeBrokers } from '../../../src/lab/scenes/clusters.ts'
 import type { Scene } from '../../../src/lab/scenes/scene.ts'
+import { encodeEndTxnMarker } from '../../../src/protocol/control-records.ts'
 import { scripted } from '../../support/lab/attempts.ts'
 
 const projector: FrameOptions = { language: 'en', width: 880, height: 480 }
@@ -198,4 +202,17 @@ test('a killed member keeps its partition until its session expires, and then an
   ])
   expect(textOf(shapesAt(film, taken.fromUs), `orders-0 ownership ${taken.client} number`)).toBe('P0')
   expect(textOf(shapesAt(film, film.endUs), 'footer repeated')).toMatch(/^\d read again$/)
+})
+
+test('without the content of its batches, a log still tells markers from records', async () => {
+  const { run } = await filmed(oneBroker(1, { everyMs: 1000, counts: [2, 2] }), '', 3)
+  const { endOffset } = run.recording.pictureAt(run.endUs).replicas.get(1)!
+  const marker = { type: 'COMMIT' as const, producerId: 1, producerEpoch: 0, coordinatorEpoch: 0, timestamp: 0 }
+  const summary = summaryOf(encodeEndTxnMarker(marker, crc32c))
+  const batch = { baseOffset: endOffset, endOffset: endOffset + 1, epoch: 0, summary }
+  const step = { atUs: run.endUs, event: run.events.length, change: { kind: 'appended', node: 1, batch } } as const
+  const partitions = new Map([['orders-0', new Recording([...run.recording.steps, step], run.messages)]])
+  const shapes = shapesAt(filmOf({ ...subjectOfScene(run), partitions }), run.endUs)
+  expect(shapes.map(({ text }) => text)).toContain(`${endOffset} records`)
+  expect(keysWith(shapes, 'commit')).toContain(`orders-0@1:${endOffset}`)
 })

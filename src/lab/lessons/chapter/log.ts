@@ -8,7 +8,7 @@ import { duplicateRecords, lostRecords } from '../../metrics/measures.ts'
 import { metrics } from '../../metrics/table.ts'
 import { oneBroker } from '../../scenes/clusters.ts'
 import { TOPIC } from '../../scenes/scene.ts'
-import { changesIn, hasDone, lastPicture } from '../../tasks/findings.ts'
+import { changesIn, lastPicture } from '../../tasks/findings.ts'
 import { type Challenge, missed, mistake, type Prediction, solved } from '../../tasks/task.ts'
 import type { Lesson } from '../lesson.ts'
 
@@ -74,7 +74,7 @@ const lose: Challenge = {
         `레코드 ${count}개가 페이지 캐시에만 있었습니다. Kafka는 디스크에 기록하기 전에 ack를 보내고, 내구성은 복제로 확보합니다. flush.messages=1이면 디스크에 먼저 기록합니다.`,
       )
     }
-    if (!hasDone(acts, 'power')) {
+    if (!acts.some(({ kind, who }) => kind === 'power' && who === '1')) {
       return missed(
         'Nothing is lost: the page cache outlives the process. What does it not outlive?',
         '유실된 레코드가 없습니다. 프로세스가 죽어도 페이지 캐시는 남습니다. 언제 사라질까요?',
@@ -87,8 +87,8 @@ const lose: Challenge = {
       )
     }
     return missed(
-      'Everything had reached the disk, by a flush or by luck. Try a moment with unflushed records.',
-      '레코드가 모두 디스크에 기록된 뒤였습니다. 아직 디스크에 기록되지 않은 레코드가 있을 때 해 보세요.',
+      'When the power failed, everything had reached the disk, by a flush or by luck. Try a moment with unflushed records.',
+      '전원이 나갔을 때는 레코드가 모두 디스크에 기록된 뒤였습니다. 아직 디스크에 기록되지 않은 레코드가 있을 때 해 보세요.',
     )
   },
 }

@@ -37,7 +37,9 @@ export function readingsOf(
       return { ...history.locate(from, offset, sentUs), client, reader: client, atUs: arrivedUs, isRepeated: false }
     })
   })
-  return [...processed, ...fetched].sort((one, other) => one.atUs - other.atUs)
+  // No application receives a marker.
+  const ofRecords = [...processed, ...fetched].filter(({ batch }) => batch?.summary?.marker === undefined)
+  return ofRecords.sort((one, other) => one.atUs - other.atUs)
 }
 
 function processedIn({ machines, groupOf }: Subject, history: PartitionHistory): readonly Reading[] {

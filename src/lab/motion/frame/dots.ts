@@ -52,6 +52,7 @@ export function dotAt(film: Film, located: Located, isNumbered = true): Dot {
   const { batch, offset } = located
   const number = isNumbered && offset < 100 ? String(offset) : ''
   if (batch === undefined) return { colour: 'key-none', letter: '', mark: 'removed' }
+  if (batch.summary?.marker !== undefined) return { colour: 'key-none', letter: '', mark: batch.summary.marker }
   if (batch.content === undefined && film.hasContent) return { colour: 'key-none', letter: number }
   if (batch.content === undefined) return { colour: `key-${Math.max(0, batch.epoch) % EPOCH_COLOURS}`, letter: number }
   const record = recordAt(located)

@@ -1,5 +1,6 @@
 /** The line below the picture: the records that went wrong, the playing speed, and as much of the legend as fits. */
 
+import type { Batch } from '../../recording/change.ts'
 import type { Located } from '../film/partition-history.ts'
 import { circle, glyph, type Point, rect, type Shape, text, widthOf } from '../shape.ts'
 import { TWO_LINES_HEIGHT } from './cluster-column.ts'
@@ -82,10 +83,11 @@ function legendOf({ film, layout, t, shows }: Shot, drawn: readonly Shape[]): re
   const symbol = (key: string, words: string, draw: Entry['draw']): Entry => ({ key, words, slots: 1, draw })
   const [topic = ''] = film.topics
   const markers = (['commit', 'abort'] as const).map((mark): Dot => ({ colour: 'key-none', letter: '', mark }))
+  const batches = lastBatchesOf(film)
+  const isTransactional = batches.some(({ content }) => content?.header.isTransactional === true)
   const transactionEntries = [
     dot('open', 'open', t('in an open transaction', '진행 중인 트랜잭션')),
     dot('aborted', 'aborted', t('aborted', '중단됨')),
-    dotsEntry('markers', markers, t('commit and abort markers', '커밋·중단 마커'), 9),
   ]
   const entries: readonly (Entry | false)[] = [
     has('duplicate') &&
@@ -108,7 +110,9 @@ function legendOf({ film, layout, t, shows }: Shot, drawn: readonly Shape[]): re
       undefined,
       film.hasContent ? t('record', '레코드') : t('record, coloured by epoch', '레코드(에포크별 색)'),
     ),
-    ...(hasTransactions(film) ? transactionEntries : []),
+    ...(isTransactional ? transactionEntries : []),
+    (isTransactional || batches.some(({ summary }) => summary?.marker !== undefined)) &&
+      dotsEntry('markers', markers, t('commit and abort markers', '커밋·중단 마커'), 9),
     film.flights.some(({ kind, cargo }) => kind === 'produce' && cargo.count > 1) && {
       key: 'batch',
       words: t('batch', '배치'),
@@ -130,9 +134,9 @@ function legendOf({ film, layout, t, shows }: Shot, drawn: readonly Shape[]): re
   return entries.filter((entry) => entry !== false)
 }
 
-function hasTransactions({ partitions, endUs }: Shot['film']): boolean {
+function lastBatchesOf({ partitions, endUs }: Shot['film']): readonly Batch[] {
   const logs = [...partitions.values()].flatMap((recording) => [...recording.pictureAt(endUs).replicas.values()])
-  return logs.some(({ batches }) => batches.some(({ content }) => content?.header.isTransactional === true))
+  return logs.flatMap(({ batches }) => batches)
 }
 
 function dotsEntry(key: string, dots: readonly Dot[], words: string, radius = 10.5): Entry {

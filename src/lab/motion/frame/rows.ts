@@ -93,7 +93,8 @@ function statusOf({ t }: Shot, picture: Picture, log: Replica): readonly [words:
   if (leader < 0 && hasIsr) return [t('no leader', '리더 없음'), true]
   if (picture.replicas.size === 1) {
     const count = log.batches.reduce(
-      (sum, { content, baseOffset, endOffset }) => sum + (content?.records.length ?? endOffset - baseOffset),
+      (sum, { content, summary, baseOffset, endOffset }) =>
+        sum + (content?.records.length ?? summary?.records ?? endOffset - baseOffset),
       0,
     )
     return [t(count === 1 ? '1 record' : `${count} records`, `레코드 ${count}개`), false]
