@@ -12,7 +12,7 @@ import { inSlices } from '../delayed/slices.ts'
 import { HIGH_WATERMARKS } from '../log/directory/file-names.ts'
 import type { LogDirectory } from '../log/directory/log-directory.ts'
 import { OffsetCheckpoint } from '../log/directory/offset-checkpoint.ts'
-import { asDiskError } from '../log/files.ts'
+import { asDiskError, whenThereIsRoom } from '../log/files.ts'
 import { Complaints } from '../observe/complaints.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { Partition } from './partition.ts'
@@ -102,11 +102,8 @@ export class Housekeeping {
     const loaded = [...partitions.all()]
     const names = new Set(loaded.map(({ log }) => log.directory))
     if (!loaded.some(isStale) && [...stored.keys()].every((name) => names.has(name))) return
-    await promised<void>(world.promises, (done) =>
-      this.#highWatermarks.write((error) => {
-        if (error !== undefined) directory.haltUnlessFull(error)
-        done(undefined, undefined)
-      }),
+    await whenThereIsRoom(world, () =>
+      promised<void>(world.promises, (done) => this.#highWatermarks.write((error) => done(error, undefined))),
     )
   }
 

@@ -18,7 +18,7 @@ import type { LogConfig } from '../../config/topic-settings.ts'
 import { inSlices } from '../../delayed/slices.ts'
 import type { Observer } from '../../observe/observer.ts'
 import { Cleaner, type CleanerOptions } from '../cleaner/cleaner.ts'
-import { asDiskError, STRAY_ADVICE, syncDirectory } from '../files.ts'
+import { asDiskError, STRAY_ADVICE, syncDirectory, whenThereIsRoom } from '../files.ts'
 import { LeaderEpochs } from '../leader-epochs.ts'
 import { PartitionLog } from '../partition-log.ts'
 import { ProducerState } from '../producers/producer-state.ts'
@@ -126,7 +126,7 @@ export class LogDirectory {
       else await loadLogs()
     }
     await this.forgetMissingLogs(new Set())
-    if (this.#checkpoints.isIncomplete) await this.#checkpoints.persist()
+    if (this.#checkpoints.isIncomplete) await this.#persistAtStart()
     // Partition directories created before a kill may not be durable yet.
     if (!this.#isClean) await syncDirectory(world, '')
   }
@@ -136,7 +136,11 @@ export class LogDirectory {
    * `create`: after a crash, an old entry would apply to a new log with the same name. @throws {DiskError}
    */
   async forgetMissingLogs(present: ReadonlySet<string>): Promise<void> {
-    if (this.#checkpoints.forgetMissing(present)) await this.#checkpoints.persist()
+    if (this.#checkpoints.forgetMissing(present)) await this.#persistAtStart()
+  }
+
+  #persistAtStart(): Promise<void> {
+    return whenThereIsRoom(this.#options.world, () => this.#checkpoints.persist())
   }
 
   /** Whether a log that is not loaded had flushed records, according to the checkpoints, and this broker has not begun to remove it. */
@@ -200,7 +204,7 @@ export class LogDirectory {
     this.#hold(log)
     // A log that was truncated inside a gap now ends below its recovery point. New records there must not count as
     // flushed.
-    if ((checkpointed.recoveryPoint ?? 0) > log.endOffset) await this.#checkpoints.persist()
+    if ((checkpointed.recoveryPoint ?? 0) > log.endOffset) await this.#persistAtStart()
     return log
   }
 
@@ -249,6 +253,7 @@ export class LogDirectory {
       this.setAside(leftover)
       this.#unfinished.delete(key)
     }
+    this.#removal.reuseName(directory)
     this.#options.world.disk.makeDirectory(directory)
     this.#unfinished.set(key, directory)
   }

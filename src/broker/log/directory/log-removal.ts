@@ -5,12 +5,16 @@
  * `<partition>.<id>-delete`, as in Kafka. Then the rename is synced and the checkpoints are written without the log; one
  * write covers all logs that were renamed during the previous write. Only then can the name be reused, because the old
  * checkpoint entries must never apply to a new log. The files are deleted after a delay, or at the next start after a
- * crash. The renamed directory itself stays as long as the checkpoints name the log, which would otherwise look lost.
+ * crash, but never before the rename is synced: a power loss could bring the old name back without them.
+ *
+ * The renamed directory itself stays as long as the checkpoints name the log, because it shows that the log is not lost. It must not
+ * show that for a new log with the same name, so it becomes `<partition>.<id>_old-delete` when one is created.
  */
 
 import { uuidToBytes } from '../../../protocol/uuid.ts'
 import { assert } from '../../../world/assert.ts'
 import { type DiskError, stillBusy } from '../../../world/disk.ts'
+import { groupBy } from '../../../world/maps.ts'
 import { retryPauseUs } from '../../../world/sizes.ts'
 import type { World } from '../../../world/world.ts'
 import { inSlices } from '../../delayed/slices.ts'
@@ -37,14 +41,27 @@ const BUSY_ATTEMPTS_MAX = 600
 /** Names that become free in one event. */
 const EVENT_NAMES = 40
 
+/** What a removal adds to the name of a directory. */
+const SUFFIX = /\.[0-9a-f]{32}-delete$/
+const SUFFIX_LENGTH = 40
+
 interface Leaving {
   readonly directory: string
   readonly delayMs: number
   readonly done: () => void
 }
 
+/** A renamed directory that is not deleted yet. */
+interface Leftover {
+  name: string
+  /** Whether the checkpoints may still name its log. */
+  isListed: boolean
+  /** Whether its files are deleted. */
+  isEmptied: boolean
+}
+
 interface Renamed extends Leaving {
-  readonly newName: string
+  readonly leftover: Leftover
 }
 
 export class LogRemoval {
@@ -52,13 +69,21 @@ export class LogRemoval {
   readonly #leaving = new Set<string>()
   /** Logs that are renamed but still in the checkpoints. */
   #renamed: Renamed[] = []
-  /** The new names of all logs that the checkpoints still have, and whether their files are deleted. */
-  readonly #isEmptied = new Map<string, boolean>()
+  /** The leftovers of earlier incarnations, until `removeLeftovers`. */
+  readonly #found: Leftover[]
+  /** The leftovers whose name no new log has taken, by `stemOf` that name. */
+  readonly #latest: Map<string, Leftover[]>
   #isForgetting = false
   #whenIdle: (() => void) | undefined
 
   constructor(options: LogRemovalOptions) {
     this.#options = options
+    this.#found = options.world.disk
+      .list('')
+      .filter(({ name, kind }) => kind === 'directory' && name.endsWith(DELETED_SUFFIX))
+      .map(({ name }) => ({ name, isListed: false, isEmptied: false }))
+    const latest = this.#found.filter(({ name }) => SUFFIX.test(name))
+    this.#latest = groupBy(latest, ({ name }) => name.replace(SUFFIX, ''))
   }
 
   /** Whether a log with this directory is being removed, so that a new one cannot be created yet. */
@@ -80,17 +105,31 @@ export class LogRemoval {
     else this.#whenIdle = done
   }
 
-  /** Whether an earlier incarnation has renamed a directory of this name, and not deleted it yet. */
+  /** Whether the last log with this name was renamed for removal, and is not deleted yet. */
   hasLeftoverOf(directory: string): boolean {
-    const isLeftover = (name: string): boolean => name === withSuffix(directory, name.slice(name.lastIndexOf('.')))
-    return this.#options.world.disk.list('').some(({ name }) => name.endsWith(DELETED_SUFFIX) && isLeftover(name))
+    return this.#latest.has(stemOf(directory))
+  }
+
+  /** Must precede the creation of a log. Its first flush makes this durable. @throws {DiskError} */
+  reuseName(directory: string): void {
+    for (const leftover of this.#latest.get(stemOf(directory)) ?? []) {
+      // The long names of several partitions may have one stem.
+      if (leftover.isListed) continue
+      const name = withSuffix(directory, leftover.name.slice(-SUFFIX_LENGTH).replace('-', '_old-'))
+      try {
+        this.#options.world.disk.rename(leftover.name, name)
+        this.#dropFromLatest(leftover)
+        leftover.name = name
+      } catch (error) {
+        // A directory that another program holds or has removed must not keep the partition from getting its log.
+        if (!['BUSY', 'NOT_FOUND'].includes(asDiskError(error).code)) throw error
+      }
+    }
   }
 
   /** Deletes the directories that an earlier incarnation renamed. */
   removeLeftovers(delayMs: number): void {
-    for (const { name, kind } of this.#options.world.disk.list('')) {
-      if (kind === 'directory' && name.endsWith(DELETED_SUFFIX)) this.#removeLater(name, delayMs)
-    }
+    for (const leftover of this.#found.splice(0)) this.#removeLater(leftover, delayMs)
   }
 
   #rename(leaving: Leaving, attempt = 1): void {
@@ -102,9 +141,10 @@ export class LogRemoval {
     } catch (error) {
       return this.#again(asDiskError(error), () => this.#rename(leaving, attempt + 1), attempt)
     }
-    this.#removeLater(renamed, leaving.delayMs)
-    this.#isEmptied.set(renamed, false)
-    this.#renamed.push({ newName: renamed, ...leaving })
+    const leftover = { name: renamed, isListed: true, isEmptied: false }
+    const stem = stemOf(leaving.directory)
+    this.#latest.set(stem, [...(this.#latest.get(stem) ?? []), leftover])
+    this.#renamed.push({ leftover, ...leaving })
     this.#forgetRenamed()
     if (world.checksState) this.#check()
   }
@@ -118,20 +158,23 @@ export class LogRemoval {
     this.#sync(group)
   }
 
-  #sync(group: readonly Renamed[]): void {
+  /** `synced` are the logs of an attempt whose checkpoint has failed. */
+  #sync(group: readonly Renamed[], synced: readonly Renamed[] = []): void {
     this.#options.world.disk.syncDirectory('', (error) => {
-      if (error !== undefined) this.#again(error, () => this.#sync(group))
-      else this.#forget(group)
+      if (error !== undefined) return this.#again(error, () => this.#sync(group, synced))
+      for (const { leftover, delayMs } of group) this.#removeLater(leftover, delayMs)
+      this.#forget([...synced, ...group])
     })
   }
 
   #forget(group: readonly Renamed[]): void {
     this.#options.checkpoint((error) => {
-      if (error !== undefined) return this.#again(error, () => this.#forget(group))
+      // The logs that were renamed meanwhile join the next attempt, because their files may free the space for it.
+      if (error !== undefined) return this.#again(error, () => this.#sync(this.#renamed.splice(0), group))
       this.#isForgetting = false
-      for (const { newName } of group) {
-        if (this.#isEmptied.get(newName)) this.#removeLater(newName, 0)
-        this.#isEmptied.delete(newName)
+      for (const { leftover } of group) {
+        leftover.isListed = false
+        if (leftover.isEmptied) this.#removeLater(leftover, 0)
       }
       const { clock, sizes } = this.#options.world
       inSlices({ clock, stepsMax: sizes?.logsAtOnce ?? EVENT_NAMES }, this.#free(group), () => undefined)
@@ -162,26 +205,39 @@ export class LogRemoval {
     this.#options.world.clock.setTimer(retryPauseUs(this.#options.world, RETRY_US), step)
   }
 
-  #removeLater(directory: string, delayMs: number, attempt = 1): void {
+  #removeLater(leftover: Leftover, delayMs: number, attempt = 1): void {
     const { world, haltUnlessFull, isFull } = this.#options
     world.clock.setTimer(isFull() ? 0 : delayMs * 1000, () => {
       try {
-        if (this.#isEmptied.has(directory)) this.#empty(directory)
-        else world.disk.remove(directory)
+        if (leftover.isListed) return this.#empty(leftover)
+        this.#dropFromLatest(leftover)
+        world.disk.remove(leftover.name)
       } catch (thrown) {
         const error = asDiskError(thrown)
-        if (error.code === 'BUSY') this.#again(error, () => this.#removeLater(directory, 0, attempt + 1), attempt)
+        if (error.code === 'BUSY') this.#again(error, () => this.#removeLater(leftover, 0, attempt + 1), attempt)
         else if (error.code !== 'NOT_FOUND') haltUnlessFull(error)
       }
     })
   }
 
   /** Makes room, which a full disk needs for the checkpoints. */
-  #empty(directory: string): void {
+  #empty(leftover: Leftover): void {
     const { disk } = this.#options.world
-    for (const { name } of disk.list(directory)) disk.remove(`${directory}/${name}`)
-    this.#isEmptied.set(directory, true)
+    for (const { name } of disk.list(leftover.name)) disk.remove(`${leftover.name}/${name}`)
+    leftover.isEmptied = true
   }
+
+  #dropFromLatest(leftover: Leftover): void {
+    const stem = leftover.name.replace(SUFFIX, '')
+    const others = this.#latest.get(stem)?.filter((other) => other !== leftover) ?? []
+    if (others.length === 0) this.#latest.delete(stem)
+    else this.#latest.set(stem, others)
+  }
+}
+
+/** The part of a directory's name that its removal keeps. */
+function stemOf(directory: string): string {
+  return withSuffix(directory, ' '.repeat(SUFFIX_LENGTH)).trimEnd()
 }
 
 function hexadecimal(bytes: Uint8Array): string {

@@ -76,14 +76,14 @@ export class OffsetCheckpoint {
     )
   }
 
-  /** The durable offset of a partition directory, as of the last completed write. */
+  /** The durable offset of a partition directory, as of the last completed write. If that has failed, the file may have a higher one. */
   persisted(directory: string): number | undefined {
     return this.#persistedOffsets.get(directory)
   }
 
   /** Whether the file has this offset, and is not being replaced. */
   isSettledAt(directory: string, offset: number): boolean {
-    return !this.#underWay && this.persisted(directory) === offset
+    return !this.#underWay && this.#written !== undefined && this.persisted(directory) === offset
   }
 
   write(done: Done): void {
@@ -107,10 +107,9 @@ export class OffsetCheckpoint {
     const entries = offsets.size === 0 ? offsets : new Map(offsets).set(CHECKSUM, this.#checksumOf(offsets))
     replaceFile(this.#world.disk, '', this.#name, encodeOffsetCheckpoint(entries), (error) => {
       this.#underWay = false
-      if (error === undefined) {
-        this.#written = content
-        this.#persistedOffsets = offsets
-      }
+      // A write may fail after its rename, so the file then has either contents.
+      this.#written = error === undefined ? content : undefined
+      this.#persistedOffsets = error === undefined ? offsets : lowerOf(this.#persistedOffsets, offsets)
       for (const done of waiting) done(error)
       if (this.#waiting.length > 0 && !this.#underWay) this.#start()
       if (this.#world.checksState) this.#check()
@@ -119,9 +118,16 @@ export class OffsetCheckpoint {
 
   #check(): void {
     assert(this.#underWay || this.#waiting.length === 0, 'a checkpoint is being written if one was requested')
+    if (this.#written === undefined) return
     const isWritten = this.#persistedOffsets.size === 0 || contentOf(this.#persistedOffsets) === this.#written
     assert(isWritten, 'the persisted offsets are those of the last write')
   }
+}
+
+/** The entries that both checkpoints have, each with its lower offset. */
+function lowerOf(one: ReadonlyMap<string, number>, other: ReadonlyMap<string, number>): Map<string, number> {
+  const shared = [...one].filter(([entry]) => other.has(entry))
+  return new Map(shared.map(([entry, offset]) => [entry, Math.min(offset, other.get(entry)!)]))
 }
 
 /** A string for comparing two checkpoints. */

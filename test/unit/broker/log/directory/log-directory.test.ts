@@ -338,8 +338,7 @@ describe('directories of partitions', () => {
           log = await directory.load('orders-0', config)
         }),
       )
-      machine.node.disk.injector = ({ kind }) =>
-        kind.startsWith('sync') ? { kind: 'delay', us: 5_000_000 } : undefined
+      machine.node.disk.injector = ({ kind }) => (kind === 'sync' ? { kind: 'delay', us: 5_000_000 } : undefined)
       directory.remove(log!, 0, () => undefined)
       const { clock, promises } = machine.world
       await machine.run(promised(promises, (done) => clock.setTimer(1_000_000, () => done(undefined, undefined))))
