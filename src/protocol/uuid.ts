@@ -29,6 +29,9 @@ export const METADATA_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ' as Uuid
 /** The id of the log directory of a replica that is lost: Kafka's `Uuid(0, 2)`. KIP-858. */
 export const LOST_DIRECTORY = 'AAAAAAAAAAAAAAAAAAAAAg' as Uuid
 
+/** The id of the log directory of a replica whose disk is full. It is samsa's own, and spells `samsa:full-disk.`. */
+export const FULL_DIRECTORY = 'c2Ftc2E6ZnVsbC1kaXNrLg' as Uuid
+
 /** Whether the id must never be generated for a topic: zero, or the metadata topic's id. */
 export function isReservedUuid(uuid: Uuid): boolean {
   return uuid === ZERO_UUID || uuid === METADATA_TOPIC_ID

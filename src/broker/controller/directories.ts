@@ -1,6 +1,6 @@
 /** Log directory ids: the reserved ones, and the directory that a new replica gets. KIP-858. */
 
-import type { Uuid } from '../../protocol/uuid.ts'
+import { FULL_DIRECTORY, type Uuid } from '../../protocol/uuid.ts'
 import type { ClusterState } from './cluster-state.ts'
 
 /** Uuid(0, 1): the broker has not reported the replica's directory yet. */
@@ -17,9 +17,10 @@ const RESERVED = /^A{20}[A-Y][AQgw]$/
 /** Uuid(0, 0): the directory is unknown because the replica predates KIP-858. */
 const MIGRATING_DIRECTORY = 'AAAAAAAAAAAAAAAAAAAAAA' as Uuid
 
-/** Whether the directory is usable according to the broker's registration. */
+/** Whether the directory is usable according to the broker's registration. A full one still serves its records. */
 export function isOnlineDirectory(directory: Uuid, { logDirs }: { readonly logDirs: readonly Uuid[] }): boolean {
-  if (directory === UNASSIGNED_DIRECTORY || directory === MIGRATING_DIRECTORY) return true
+  if (directory === UNASSIGNED_DIRECTORY || directory === MIGRATING_DIRECTORY || directory === FULL_DIRECTORY)
+    return true
   return !isReservedDirectory(directory) && (logDirs.length === 0 || logDirs.includes(directory))
 }
 

@@ -6,7 +6,7 @@
 
 import { NO_LEADER_CHANGE } from '../../protocol/constants.ts'
 import type { MetadataRecord, MetadataRecordInput } from '../../protocol/metadata-records/table.ts'
-import { type Uuid, ZERO_UUID } from '../../protocol/uuid.ts'
+import { FULL_DIRECTORY, type Uuid, ZERO_UUID } from '../../protocol/uuid.ts'
 import { isSameList } from '../../world/same-list.ts'
 import type { Digest } from './digest.ts'
 
@@ -40,6 +40,18 @@ export interface PartitionImage {
 const NO_RECOVERY_CHANGE = -1
 
 const none: readonly never[] = Object.freeze([])
+
+type Placement = Pick<PartitionImage, 'replicas' | 'directories'>
+
+/** The log directory of a broker's replica, or undefined if it has none. */
+export function directoryIn({ replicas, directories }: Placement, brokerId: number): Uuid | undefined {
+  return directories[replicas.indexOf(brokerId)]
+}
+
+/** Whether a broker has reported that its disk has no room for the partition's new records. */
+export function isOnFullDisk(partition: Placement, brokerId: number): boolean {
+  return directoryIn(partition, brokerId) === FULL_DIRECTORY
+}
 
 export function partitionOf(record: PartitionRecord): PartitionImage {
   const { replicas, directories } = record

@@ -189,6 +189,9 @@ export class QuorumNode implements Quorum {
     const result = append(state.election.epoch)
     this.#options.meter?.appended(result)
     if (result.kind === 'appended') this.#wakeFollowers(result.endOffset)
+    // Without space for the metadata log, it can neither fence a broker nor elect a leader, but another voter may.
+    else if (result.kind === 'failed' && result.error.code === 'FULL' && this.voterSet.voters.length > 1)
+      this.#options.world.clock.setTimer(0, () => this.resign(epoch))
     return result
   }
 

@@ -6,7 +6,7 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
-import { LOST_DIRECTORY, type Uuid, ZERO_UUID } from '../../protocol/uuid.ts'
+import { FULL_DIRECTORY, LOST_DIRECTORY, type Uuid, ZERO_UUID } from '../../protocol/uuid.ts'
 import { assert } from '../../world/assert.ts'
 import type { Clock } from '../../world/clock.ts'
 import type { MetadataImage } from '../metadata/image.ts'
@@ -65,15 +65,15 @@ export class DirectoryReport {
   }
 
   /**
-   * One entry per replica. The zero id means an unknown directory, which does not block elections. For lost ones, see
-   * `damaged-replicas.ts`.
+   * One entry per replica. The zero id means an unknown directory, which does not block elections. For lost and full ones, see
+   * `damaged-replicas.ts` and `full-replicas.ts`.
    */
   #misplaced() {
     const { image, nodeId, directoryId } = this.#options
     return [...image.topics()].flatMap(({ partitions }) =>
       partitions.flatMap(({ topicId, index, replicas, directories }) => {
         const named = directories[replicas.indexOf(nodeId)] ?? ZERO_UUID
-        return named === ZERO_UUID || named === directoryId || named === LOST_DIRECTORY
+        return [ZERO_UUID, directoryId, LOST_DIRECTORY, FULL_DIRECTORY].includes(named)
           ? []
           : [{ topicId, partitions: [{ partitionIndex: index }] }]
       }),

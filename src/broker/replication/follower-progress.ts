@@ -22,7 +22,12 @@ const UNKNOWN = -1
 /** Earlier than any allowed lag. */
 const NEVER_US = Number.MIN_SAFE_INTEGER
 
+/** The most that a follower on a full disk may lag. It cannot catch up, and `acks=all` waits for it meanwhile. */
+const FULL_DISK_LAG_US = 1_000_000
+
 export class FollowerProgress {
+  /** According to the metadata. */
+  isOnFullDisk = false
   #endOffset = UNKNOWN
   #logStartOffset = UNKNOWN
   #brokerEpoch: number | undefined
@@ -83,6 +88,7 @@ export class FollowerProgress {
 
   /** Whether the follower is caught up, or was at most `lagUs` ago. */
   isCaughtUp(leaderEnd: number, nowUs: number, lagUs: number): boolean {
-    return this.#endOffset === leaderEnd || nowUs - this.#caughtUpUs <= lagUs
+    const allowedUs = this.isOnFullDisk ? Math.min(lagUs, FULL_DISK_LAG_US) : lagUs
+    return this.#endOffset === leaderEnd || nowUs - this.#caughtUpUs <= allowedUs
   }
 }

@@ -2,7 +2,7 @@
  * Decides when the leader of a partition proposes another ISR, and applies the controller's response (KIP-497, KIP-841).
  *
  * A follower is proposed when it has caught up and its broker is eligible. It is proposed for removal when it has lagged for
- * `replica.lag.time.max.ms`. One proposal is pending at a time. `isr-changes.ts` sends the requests.
+ * `replica.lag.time.max.ms`, or for a second if its disk is full. One proposal is pending at a time. `isr-changes.ts` sends the requests.
  *
  * A proposed follower counts towards the high watermark for as long as the controller could add it. That outlasts a refusal if
  * the request was retried, because an earlier copy may still be in the network. Such a copy is void once the partition epoch has
@@ -51,6 +51,8 @@ export class IsrProposals {
     const { mayJoinIsr, isComparable, hasAppliedDeletions } = this.#around.rules
     const { logStartOffset: startOffset, endOffset } = progress
     if (!mayJoinIsr(endOffset, highWatermark, role.epochStart)) return
+    // It could not fetch the rest, and would have to leave again.
+    if (progress.isOnFullDisk && endOffset < log.endOffset) return
     if (!isComparable({ startOffset, endOffset }, log.startOffset)) return
     if (!hasAppliedDeletions(startOffset, role.deletedBelow)) return
     this.#propose(role, growing(role.isr, follower))

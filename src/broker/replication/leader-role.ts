@@ -6,6 +6,7 @@
  * `partition.ts`. Source: Kafka's `Partition`, KIP-497, KIP-841, KIP-966.
  */
 
+import { FULL_DIRECTORY, type Uuid } from '../../protocol/uuid.ts'
 import { assert } from '../../world/assert.ts'
 import { FollowerProgress } from './follower-progress.ts'
 import { committedIsr, type Isr, maximal } from './isr.ts'
@@ -15,6 +16,8 @@ export interface Assignment {
   /** −1 if there is no leader. */
   readonly leader: number
   readonly replicas: readonly number[]
+  /** In the order of `replicas`. Default: none is on a full disk. */
+  readonly directories?: readonly Uuid[]
   readonly isr: readonly number[]
   readonly leaderEpoch: number
   /** Rises with every change. A controller response may have a newer one than the image. */
@@ -153,11 +156,13 @@ export class LeaderRole {
     for (const progress of this.#followers.values()) progress.check(endOffset)
   }
 
-  #assign({ replicas }: Assignment): void {
+  #assign({ replicas, directories }: Assignment): void {
     for (const id of [...this.#followers.keys()]) if (!replicas.includes(id)) this.#followers.delete(id)
     for (const id of replicas) {
       if (id !== this.#nodeId && !this.#followers.has(id)) this.#followers.set(id, new FollowerProgress())
     }
+    for (const [id, progress] of this.#followers)
+      progress.isOnFullDisk = directories?.[replicas.indexOf(id)] === FULL_DIRECTORY
   }
 
   #beginFor({ epochStart, startOffset, nowUs }: Term): void {

@@ -24,6 +24,7 @@ import { committedLogs } from './committed-logs.ts'
 import { DamagedReplicas } from './damaged-replicas.ts'
 import { DirectoryReport } from './directory-report.ts'
 import { Followers } from './followers.ts'
+import { FullReplicas } from './full-replicas.ts'
 import { Housekeeping } from './housekeeping.ts'
 import { IsrChanges } from './isr-changes.ts'
 import type { FetcherOptions } from './leader-fetcher.ts'
@@ -69,6 +70,7 @@ export class Partitions {
   readonly #isrChanges: IsrChanges
   readonly #directoryReport: DirectoryReport
   readonly #damaged: DamagedReplicas
+  readonly #full: FullReplicas
   readonly #followers: Followers
   readonly #housekeeping: Housekeeping
   readonly #cleaner: Cleaner
@@ -87,6 +89,16 @@ export class Partitions {
     const { nodeId, directoryId } = options.directory.meta
     this.#directoryReport = new DirectoryReport({ directoryId, ...options, clock: world.clock, nodeId })
     this.#damaged = new DamagedReplicas({ directoryId, ...options, nodeId })
+    this.#full = new FullReplicas({
+      directoryId,
+      ...options,
+      clock: world.clock,
+      nodeId,
+      shrinkIsr: ({ topicId, index }) => {
+        this.get(image.topicById(topicId)!.name, index)?.asLeader.shrinkIsr()
+        this.completeWaiting()
+      },
+    })
     this.#isrChanges = new IsrChanges({ world, nodeId, brokerEpoch, askController })
     const throttleOf = (side: ThrottledSide) =>
       new Throttle(world.clock, side, nodeId, () => settings.value(`${side}.replication.throttled.rate`))
@@ -169,6 +181,7 @@ export class Partitions {
     this.#lifecycle.start()
     this.#followers.start()
     this.#directoryReport.start()
+    this.#full.start()
     this.#leadershipLines.changed()
     this.completeWaiting()
   }
@@ -239,6 +252,7 @@ export class Partitions {
     this.#followers.stop()
     this.#isrChanges.stop()
     this.#directoryReport.stop()
+    this.#full.stop()
     this.#damaged.stop()
     this.#lagTimer?.cancel()
     this.#lagTimer = undefined
@@ -279,6 +293,7 @@ export class Partitions {
     this.#followers.checkStopped()
     this.#isrChanges.checkStopped()
     this.#directoryReport.checkStopped()
+    this.#full.checkStopped()
     this.#damaged.checkStopped()
   }
 

@@ -145,6 +145,11 @@ export interface ReplicationRules {
    * and then these are the only intact copies.
    */
   readonly keepsRecordsUntilReplaced: boolean
+  /**
+   * Whether a broker tells the controller that its disk is full. It would otherwise keep leading partitions that it cannot write,
+   * although their other replicas have room. Kafka takes such a log directory offline. KIP-112, KIP-858.
+   */
+  readonly reportsFullDisk: boolean
   /** Overrides a leader's next high watermark, which must not be above `ownEnd`. */
   replicatedEnd?(role: LeaderRole, ownEnd: number, mayJoin: (id: number, progress: FollowerProgress) => boolean): number
   /** Overrides whether a follower may stay in the ISR. */
@@ -175,6 +180,7 @@ export const replicationRules: ReplicationRules = {
   confirmedStart: (durableStart) => durableStart,
   withdrawsDamagedReplicas: true,
   keepsRecordsUntilReplaced: true,
+  reportsFullDisk: true,
   isAnswerTo: (asked, now) =>
     asked.offset === now.offset &&
     asked.leaderEpoch === now.leaderEpoch &&

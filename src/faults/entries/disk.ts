@@ -1,6 +1,6 @@
 /** The faults of disks and files. */
 
-import { integer, oneOf, optional } from '../../world/checks.ts'
+import { integer, oneOf, optional, trueOrFalse } from '../../world/checks.ts'
 import { BUSY_WAIT_MS } from '../../world/disk.ts'
 import { atBroker, type Entries, simulated } from '../entry.ts'
 import { downMs, duration, milliseconds, text } from '../field.ts'
@@ -29,9 +29,10 @@ export const diskEntries = {
   },
   'full-disk': {
     summary: 'the disk is full',
-    details: 'Only `leftBytes` are free.',
+    details:
+      'Only `leftBytes` are free. With `outlastsHealing`, it stays full while the healed cluster recovers and its clients finish.',
     targets: ['node'],
-    fields: { leftBytes: integer(0), forMs: duration },
+    fields: { leftBytes: integer(0), forMs: duration, outlastsHealing: optional(trueOrFalse) },
     modes: simulated,
   },
   'no-space': {

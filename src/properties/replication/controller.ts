@@ -7,13 +7,13 @@ import { changeTowards, type PartitionGoal } from '../../broker/controller/parti
 import { FENCE, partitionChange, registrationChange, UNFENCE } from '../../broker/controller/records.ts'
 import { controllerRules } from '../../broker/controller/rules.ts'
 import { MetadataImage } from '../../broker/metadata/image.ts'
-import type { PartitionImage } from '../../broker/metadata/partition-image.ts'
+import { directoryIn, type PartitionImage } from '../../broker/metadata/partition-image.ts'
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { AlterPartitionRequest } from '../../protocol/messages/56-alter-partition.ts'
 import type { MetadataRecordInput } from '../../protocol/metadata-records/table.ts'
 import type { Decoded } from '../../protocol/schema.ts'
-import type { Uuid } from '../../protocol/uuid.ts'
+import { FULL_DIRECTORY, type Uuid } from '../../protocol/uuid.ts'
 import { ELR_FEATURE } from '../../sim/model/metadata/cluster-state.ts'
 import { without } from '../../sim/model/metadata/node-lists.ts'
 import type { Clock } from '../../world/clock.ts'
@@ -179,7 +179,7 @@ export class Controller implements Server {
   #assign({ brokerId, directories }: Decoded<typeof apis.assignReplicasToDirs.request>) {
     for (const { id, topics } of directories) {
       ensure(topics.length > 0, `broker ${brokerId} reports a directory without replicas`)
-      this.#stage.context.reach('replicas on a new disk')
+      if (id !== FULL_DIRECTORY) this.#stage.context.reach('replicas on a new disk')
       for (const { topicId, partitions } of topics)
         for (const { partitionIndex } of partitions) {
           const partition = this.image.topicById(topicId)?.partitions[partitionIndex]
@@ -208,7 +208,7 @@ export class Controller implements Server {
   #towards(partition: PartitionImage, goal: PartitionGoal, departing?: number): MetadataRecordInput[] {
     const directoryOf = (id: number) => this.#directoryOf(id)
     const isInPlace = (id: number) =>
-      (goal.directories?.get(id) ?? partition.directories[partition.replicas.indexOf(id)]) === directoryOf(id)
+      [directoryOf(id), FULL_DIRECTORY].includes(goal.directories?.get(id) ?? directoryIn(partition, id)!)
     const mayLead = (id: number) => id !== departing && this.isActive(id) && isInPlace(id)
     const { minInSync } = this.#stage.setup
     const change = changeTowards(partition, goal, {

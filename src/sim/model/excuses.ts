@@ -29,6 +29,7 @@ export const excuses = [
   'a decision behind earlier requests',
   'a storage error',
   'an unclean stop on a full disk',
+  'a full disk that stops a partition',
   'missing index entries, leftover files',
   'the use of a replaced setting',
   'a DeleteRecords timeout',

@@ -67,6 +67,7 @@ import { progressOfASkippedEpoch } from './kip-101-progress-of-a-skipped-epoch.t
 import { deletionAcknowledgedBeforeItIsPersisted } from './kip-107-deletion-answered-before-it-is-on-record.ts'
 import { followerJoinsWithDeletedRecords } from './kip-107-follower-joins-with-deleted-records.ts'
 import { followerNeverConfirmsADeletion } from './kip-107-follower-never-confirms-a-deletion.ts'
+import { fullDiskKeepsLeading } from './kip-112-full-disk-keeps-leading.ts'
 import { replicationIsThrottled } from './kip-124-replication-is-throttled.ts'
 import { mutedForTooLong } from './kip-219-muted-for-too-long.ts'
 import { throttledButNotMuted } from './kip-219-throttled-but-not-muted.ts'
@@ -344,6 +345,7 @@ export const mutants: readonly Mutant[] = [
   jitterDelaysTheRoll,
   readsNotVerified,
   damagedReplicaStaysInService,
+  fullDiskKeepsLeading,
   validationSetsLogLevels,
   forwardedWithoutValidation,
   mutationsNeverRefused,

@@ -4,6 +4,7 @@ import type { Chooser } from '../draws/chooser.ts'
 import type { LeftBroken, Plan, PlannedNode } from '../plan/plan.ts'
 import { nodesIn, type Topology } from '../plan/topology.ts'
 import { chooserOf, replicationFactorOf } from './draft.ts'
+import { withLastingFullDisk } from './ending.ts'
 import { featuresIn } from './features.ts'
 import { drawNodes } from './nodes.ts'
 import { withSecurity } from './security.ts'
@@ -41,11 +42,11 @@ export function generateClusterPlan(seed: number, topology: Topology, options: D
     givenSettings,
   })
   const lacksEligibleLeaders = replicationFactorOf(plan) > 1 && choose.oneIn('eligible-leaders', 8)
-  return {
+  return withLastingFullDisk(choose.within('full-disk'), {
     ...withSecurity({ ...plan, nodes: drawNodeSettings(choose.within('node-settings'), plan) }, features),
     ...(lacksEligibleLeaders ? { eligibleLeaders: false } : {}),
     leftBroken: drawLeftBroken(choose.within('left-broken'), nodes),
-  }
+  })
 }
 
 /** Several voters. A theme about brokers gets the fewest, because each costs events. */

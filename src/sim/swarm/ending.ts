@@ -1,8 +1,9 @@
 /** Draws how a run ends. Clients that wait for healing and restarts of a healthy cluster cost many events, so most plans limit them. */
 
 import type { Chooser } from '../draws/chooser.ts'
-import type { NodeRole, Plan } from '../plan/plan.ts'
-import { type Draft, rotatingChooserOf } from './draft.ts'
+import type { Fault, NodeRole, Plan } from '../plan/plan.ts'
+import { nodesIn } from '../plan/topology.ts'
+import { type Draft, replicationFactorOf, rotatingChooserOf } from './draft.ts'
 
 const overtimesMs = [3000, 3000, 3000, 3000, 3000, 6000, 6000, 20_000]
 
@@ -27,7 +28,29 @@ const lengths = {
 }
 
 export function withDrawnLength(plan: Plan): Plan {
-  const kind = plan.services !== undefined ? 'services' : plan.nodes.length === 1 ? 'single' : 'cluster'
-  const eventsMax = rotatingChooserOf(plan.seed, 'length').pick('length', lengths[kind])
+  const eventsMax = drawEventsMax(plan)
   return eventsMax === undefined ? plan : { ...plan, eventsMax }
+}
+
+function drawEventsMax({ seed, services, nodes }: Plan): number | undefined {
+  const kind = services !== undefined ? 'services' : nodes.length === 1 ? 'single' : 'cluster'
+  return rotatingChooserOf(seed, 'length').pick('length', lengths[kind])
+}
+
+/** Longer than any run. */
+const LASTING_MS = 3_600_000
+
+/** A broker's disk fills up while the clients write, and stays full after the healing. Only a whole run gets that far. */
+export function withLastingFullDisk(choose: Chooser, plan: Plan): Plan {
+  const { faults, operations } = plan
+  const isSuitable = faults.length > 1 && replicationFactorOf(plan) > 1 && drawEventsMax(plan) === undefined
+  if (!isSuitable || choose.oneIn('none', 3)) return plan
+  const lastMs = Math.max(0, ...operations.map(({ atMs }) => atMs))
+  const fault: Fault = {
+    id: Math.max(...faults.map(({ id }) => id)) + 1,
+    node: choose.pick('node', nodesIn(plan, 'broker')),
+    trigger: { on: 'time', atMs: choose.between('start', lastMs >> 2, lastMs - (lastMs >> 2)) },
+    strike: { kind: 'full-disk', leftBytes: 0, forMs: LASTING_MS, outlastsHealing: true },
+  }
+  return { ...plan, faults: [...faults, fault] }
 }

@@ -12,7 +12,7 @@ import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts
 import type { Uuid } from '../../../protocol/uuid.ts'
 import { isActive } from '../../metadata/broker-image.ts'
 import { ELIGIBLE_LEADER_REPLICAS } from '../../metadata/features.ts'
-import type { PartitionImage } from '../../metadata/partition-image.ts'
+import { directoryIn, type PartitionImage } from '../../metadata/partition-image.ts'
 import type { ClusterState } from '../cluster-state.ts'
 import type { Decider } from '../decider.ts'
 import { FENCE, type PartitionChange, registrationChange, UNFENCE } from '../records.ts'
@@ -114,7 +114,7 @@ export function leadsSomething(state: ClusterState, brokerId: number): boolean {
 
 /** Whether the broker's replica is in one of these directories. */
 export function liesIn(partition: PartitionImage, brokerId: number, directories: readonly Uuid[]): boolean {
-  const directory = partition.directories[partition.replicas.indexOf(brokerId)]
+  const directory = directoryIn(partition, brokerId)
   return directory !== undefined && directories.includes(directory)
 }
 

@@ -8,6 +8,7 @@
  *      committed without them (KIP-966). Otherwise the ELR is empty.
  *   3. A leader is elected from the ISR, else from the ELR. If both are empty, the last known leader is elected or,
  *      if unclean elections are allowed, any live replica. Such a leader is alone in the ISR and is recovering.
+ *      Of the ISR or the ELR, a replica on a full disk leads only if no other can.
  *   4. The leader epoch rises if the leader changes, or if a replica is removed whose fetches must stop counting.
  *
  * Without the ELR feature, the last member of an ISR stays in it, because an empty ISR would let any replica lead. A
@@ -19,10 +20,10 @@
  */
 
 import { NO_LEADER } from '../../../protocol/constants.ts'
-import type { Uuid } from '../../../protocol/uuid.ts'
+import { FULL_DIRECTORY, type Uuid } from '../../../protocol/uuid.ts'
 import { assert } from '../../../world/assert.ts'
 import { isSameList } from '../../../world/same-list.ts'
-import type { PartitionImage } from '../../metadata/partition-image.ts'
+import { directoryIn, type PartitionImage } from '../../metadata/partition-image.ts'
 import { type PartitionChange, partitionChange } from '../records.ts'
 import type { ControllerRules } from '../rules.ts'
 
@@ -94,7 +95,11 @@ export function changeTowards(
   )
   const { replicas, isr } = assignment
   const eligible = eligibleReplicas(partition, assignment, goal, around)
-  const { leader, isUnclean } = elect(partition, assignment, eligible, goal.election ?? 'online', around)
+  const directories = replicas.map(
+    (id) => goal.directories?.get(id) ?? directoryIn(partition, id) ?? around.directoryOf(id),
+  )
+  const placed = { directories, ...assignment }
+  const { leader, isUnclean } = elect(partition, placed, eligible, goal.election ?? 'online', around)
   const isAlone = isUnclean || (leader !== NO_LEADER && !isr.includes(leader))
   const isKept = isr.length === 0 && !isAlone && !around.rules.mayEmptyIsr(around.tracksEligible)
   const inSync = isAlone ? [leader] : isKept ? partition.isr : isr
@@ -104,9 +109,7 @@ export function changeTowards(
     leader,
     isr: inSync,
     leaderRecoveryState: isUnclean ? RECOVERING : (goal.leaderRecoveryState ?? partition.leaderRecoveryState),
-    directories: replicas.map(
-      (id) => goal.directories?.get(id) ?? directoryIn(partition, id) ?? around.directoryOf(id),
-    ),
+    directories,
     eligibleLeaderReplicas:
       isUnclean || isKept || isEnough(inSync, replicas, around) ? [] : eligible.filter((id) => id !== leader),
     lastKnownElr: lastKnownLeader(partition, { leader, isr: inSync }, around),
@@ -157,18 +160,20 @@ function isEnough(isr: readonly number[], replicas: readonly number[], { minInSy
 
 function elect(
   partition: PartitionImage,
-  { replicas, isr }: Assignment,
+  { replicas, isr, directories }: Assignment & Pick<PartitionImage, 'directories'>,
   eligible: readonly number[],
   election: Election,
   { mayLead, rules, tracksEligible }: PartitionSurroundings,
 ): Elected {
   const candidates = isr.length > 0 ? isr : eligible
-  const isValid = (id: number): boolean => candidates.includes(id) && mayLead(id)
+  const valid = replicas.filter((id) => candidates.includes(id) && mayLead(id))
+  const withRoom = valid.filter((id) => directories[replicas.indexOf(id)] !== FULL_DIRECTORY)
   const [preferred] = replicas
-  if (election === 'preferred' && preferred !== undefined && isValid(preferred)) {
+  if (election === 'preferred' && preferred !== undefined && withRoom.includes(preferred)) {
     return { leader: preferred, isUnclean: false }
   }
-  const clean = isValid(partition.leader) ? partition.leader : replicas.find(isValid)
+  const best = withRoom.length > 0 ? withRoom : valid
+  const clean = best.includes(partition.leader) ? partition.leader : best[0]
   if (clean !== undefined) return { leader: clean, isUnclean: false }
   const [lastKnown, ...others] = partition.lastKnownElr
   if (tracksEligible && candidates.length === 0 && lastKnown !== undefined && others.length === 0) {
@@ -188,11 +193,6 @@ function lastKnownLeader(
   if (before !== NO_LEADER) return [before]
   // If the partition lost its leader before the ELR was enabled, that leader has stayed in the ISR until now.
   return lastKnownElr.length === 0 && inSync.length === 0 ? isr : lastKnownElr
-}
-
-function directoryIn({ replicas, directories }: PartitionImage, brokerId: number): Uuid | undefined {
-  const at = replicas.indexOf(brokerId)
-  return at < 0 ? undefined : directories[at]
 }
 
 /** The record that turns the partition into the next state, or undefined if they are equal. */

@@ -2,6 +2,7 @@
  * Records which log directory holds each of a broker's replicas. A replica may lead only from a directory that its
  * broker has registered. So a replica in a new directory may lead again, and one in a lost directory leaves the ISR.
  * Unlike in Kafka, a replica that its broker calls lost also leaves the eligible leaders, because it may lack records. KIP-858.
+ * A replica on a full disk stays in both, and only gives up its leadership (`replication/full-replicas.ts`).
  */
 
 import { errorCode } from '../../../protocol/errors.ts'
@@ -9,13 +10,13 @@ import type {
   AssignReplicasToDirsRequest,
   AssignReplicasToDirsResponse,
 } from '../../../protocol/messages/73-assign-replicas-to-dirs.ts'
-import { LOST_DIRECTORY, type Uuid } from '../../../protocol/uuid.ts'
+import { FULL_DIRECTORY, LOST_DIRECTORY, type Uuid } from '../../../protocol/uuid.ts'
 import type { PartitionImage } from '../../metadata/partition-image.ts'
 import { staleEpoch } from '../brokers.ts'
 import type { Controller } from '../controller.ts'
 import { isOnlineDirectory } from '../directories.ts'
 import { notController, type Refusal } from '../refusal.ts'
-import { pursue } from './leaders.ts'
+import { liesIn, pursue } from './leaders.ts'
 import type { PartitionGoal } from './partition-change.ts'
 
 /** `done` gets the result for each partition once the changes are committed. */
@@ -38,12 +39,15 @@ export function assignDirectories(
         }),
       })),
     }))
-    const goalOf = ({ topicId, index, replicas, isr }: PartitionImage): PartitionGoal | undefined => {
+    const goalOf = (partition: PartitionImage): PartitionGoal | undefined => {
+      const { topicId, index, replicas, isr } = partition
       const directory = wanted.get(`${topicId}/${index}`)
       // The broker may register again between two slices.
       const broker = controller.state.broker(brokerId)
       if (directory === undefined || broker?.brokerEpoch !== brokerEpoch || !replicas.includes(brokerId))
         return undefined
+      // The report of a full disk may be older than that of the damage.
+      if (directory === FULL_DIRECTORY && liesIn(partition, brokerId, [LOST_DIRECTORY])) return undefined
       const inSync = isOnlineDirectory(directory, broker) ? isr : isr.filter((id) => id !== brokerId)
       const unsafeReplicas = directory === LOST_DIRECTORY ? [brokerId] : []
       return { directories: new Map([[brokerId, directory]]), isr: inSync, unsafeReplicas }

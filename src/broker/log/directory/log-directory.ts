@@ -105,6 +105,16 @@ export class LogDirectory {
     return this.#options.room?.isShort === true
   }
 
+  /** See `Room.onShort`. */
+  onFull(listener: () => void): void {
+    this.#options.room?.onShort(listener)
+  }
+
+  /** See `Room.look`. */
+  checkRoom(): void {
+    this.#options.room?.look()
+  }
+
   /** Whether the last shutdown was clean. */
   get isClean(): boolean {
     return this.#isClean

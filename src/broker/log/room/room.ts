@@ -50,6 +50,7 @@ export class Room {
   #isSaid = false
   #refused = 0
   #timer: Timer | undefined
+  #listener: () => void = () => undefined
 
   constructor(options: RoomOptions) {
     this.#options = options
@@ -59,6 +60,16 @@ export class Room {
   /** Whether the disk is full, so that client records are rejected. */
   get isShort(): boolean {
     return this.#shortSinceUs !== undefined
+  }
+
+  /** Calls `listener` whenever the disk becomes full, from inside the write that failed. */
+  onShort(listener: () => void): void {
+    this.#listener = listener
+  }
+
+  /** Finds out whether the disk is full, without waiting for a write to fail. */
+  look(): void {
+    if (!this.isShort && !this.#hasRoom()) this.ranOut()
   }
 
   /** Creates or completes the reserve. The directory must be locked. @throws {DiskError} */
@@ -83,6 +94,7 @@ export class Room {
     if (observer.watching) observer.tell({ type: 'DiskFilled' })
     this.#sayFull()
     this.#lookLater()
+    this.#listener()
   }
 
   /** Checks a write to `path` that is not allowed on a full disk. @throws {DiskError} `FULL` if the disk is full. */
@@ -110,11 +122,15 @@ export class Room {
 
   #lookLater(): void {
     this.#timer = this.#options.clock.setTimer(retryPauseUs(this.#options, LOOK_US), () => {
-      // Require twice the reserve, or the next records would fill the disk again at once.
-      if (this.#canHold(2 * this.#reserveBytes) && this.#canHold(this.#reserveBytes)) return this.#goOn()
+      if (this.#hasRoom()) return this.#goOn()
       this.#sayFull()
       this.#lookLater()
     })
+  }
+
+  /** Requires twice the reserve, or the next records would fill the disk again at once. */
+  #hasRoom(): boolean {
+    return this.#canHold(2 * this.#reserveBytes) && this.#canHold(this.#reserveBytes)
   }
 
   #goOn(): void {

@@ -66,6 +66,8 @@ export class SimDisk {
   onPowerLoss: ((before: FileContents, after: FileContents) => void) | undefined = undefined
   /** The capacity, which may change during a run. */
   capacityBytes: number
+  /** Until when other users keep the disk full, even if the other faults are healed. */
+  staysFullUntilUs = 0
   tree: DirectoryTree
   /** Until when another program holds each path, so that it cannot be created, renamed or removed. */
   readonly heldUntilUs = new Map<string, number>()

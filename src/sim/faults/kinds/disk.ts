@@ -41,7 +41,10 @@ export const diskInjectors: Injectors<typeof diskEntries> = {
       leftBytes: choose.pick('left', [0, 0, 100, 700, 3000, 20_000]),
       forMs: drawForMs(choose, scope),
     }),
-    inject: ({ leftBytes, forMs }, target) => fill(leftBytes, forMs, target),
+    inject: ({ leftBytes, forMs, outlastsHealing }, target) => {
+      if (outlastsHealing) target.machines.node(target.node).disk.staysFullUntilUs = target.after(forMs)
+      fill(leftBytes, forMs, target)
+    },
     describe: ({ leftBytes }, victim) => `the disk${victim.of} has only ${leftBytes} bytes free`,
   },
   'no-space': {
@@ -127,7 +130,7 @@ function fill(leftBytes: number, forMs: number, { machines, node, after }: Targe
   const { disk } = machines.node(node)
   disk.othersBytes += disk.freeBytes - leftBytes
   machines.loop.scheduleAt(after(forMs), EventKind.fault, nobody, () => {
-    disk.othersBytes = 0
+    if (machines.loop.nowUs >= disk.staysFullUntilUs) disk.othersBytes = 0
   })
 }
 

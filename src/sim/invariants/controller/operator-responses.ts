@@ -4,7 +4,7 @@ import { errorCode, errorName } from '../../../protocol/errors.ts'
 import type { Responded } from '../../model/controller/controllers.ts'
 import { firstCode } from '../../model/error-codes.ts'
 import type { FactOf } from '../../model/facts.ts'
-import type { CommittedPartition } from '../../model/metadata/cluster-state.ts'
+import { type CommittedPartition, isReportedFull } from '../../model/metadata/cluster-state.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import { listed, sameOrder, without } from '../../model/metadata/node-lists.ts'
 import { type Finding, findProblem } from '../findings.ts'
@@ -63,7 +63,9 @@ function electionCode(state: PastState, partition: CommittedPartition | undefine
   if (partition === undefined) return errorCode.UNKNOWN_TOPIC_OR_PARTITION
   const [preferred = -1] = partition.replicas
   if (isPreferred ? partition.leader === preferred : partition.leader >= 0) return errorCode.ELECTION_NOT_NEEDED
-  const candidates = isPreferred ? candidatesOf(partition).filter((id) => id === preferred) : partition.replicas
+  const candidates = isPreferred
+    ? candidatesOf(partition).filter((id) => id === preferred && !isReportedFull(partition, id))
+    : partition.replicas
   if (candidates.some((id) => state.isAvailable(partition, id))) return errorCode.NONE
   return isPreferred ? errorCode.PREFERRED_LEADER_NOT_AVAILABLE : errorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE
 }

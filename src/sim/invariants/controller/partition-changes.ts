@@ -2,7 +2,13 @@ import { apis } from '../../../protocol/apis.ts'
 import { CONFIG_RESOURCE, ELECTION_TYPE } from '../../../protocol/constants.ts'
 import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import type { PartitionChange } from '../../model/controller/facts.ts'
-import { type CommittedPartition, ELR_FEATURE, isWithdrawn, MIN_IN_SYNC } from '../../model/metadata/cluster-state.ts'
+import {
+  type CommittedPartition,
+  ELR_FEATURE,
+  isReportedFull,
+  isWithdrawn,
+  MIN_IN_SYNC,
+} from '../../model/metadata/cluster-state.ts'
 import { listed, sameMembers, sameOrder, without } from '../../model/metadata/node-lists.ts'
 import { entriesOf } from '../../model/topic-lists.ts'
 import type { Finding } from '../findings.ts'
@@ -19,7 +25,7 @@ import {
 
 export const leaderElections = protocolRule('S21 leaders are elected by the rules', {
   statement:
-    'A leader is replaced only for a reason. Its successor is the first available replica in the ISR, or else in the ELR. Another replica leads only as a last resort.',
+    'A leader is replaced only for a reason. Its successor is the first available replica in the ISR, or else in the ELR, and one on a full disk comes last. Another replica leads only as a last resort.',
   source: 'KIP-631; KIP-966; KIP-460; KIP-704',
   ControllerDecided: eachChange((change, decision) => {
     const { from, to } = change
@@ -40,6 +46,8 @@ function replacementProblem({ from, to }: PartitionChange, decision: Decision): 
   const { term, before } = decision
   if (!to.replicas.includes(from.leader) || !isReady(term, before, from, from.leader)) return undefined
   if (isWithdrawn(to, from.leader)) return undefined
+  if (isReportedFull(to, to.leader)) return `broker ${from.leader} can still lead, and its successor's disk is full`
+  if (isReportedFull(to, from.leader)) return undefined
   const interval = term.node.setting('leader.imbalance.check.interval.seconds') * 1_000_000
   const isAutomatic =
     term.node.isEnabled('auto.leader.rebalance.enable') && term.node.mayHaveWaited(term.startedUs, interval)
@@ -64,7 +72,12 @@ function cleanProblem({ from, to }: PartitionChange, decision: Decision): Findin
   if (isFromElr && inSync !== undefined) return `broker ${inSync} is in sync and can lead`
   const mayLackRecords = from.elr.includes(to.leader) && from.isr.length > 0
   if (to.isRecovering && !from.isRecovering && !mayLackRecords) return 'marks a clean election as unclean'
-  return to.isRecovering ? undefined : orderProblem(decision, to, isFromElr ? [to.leader, ...to.elr] : to.isr)
+  if (to.isRecovering) return undefined
+  const candidates = isFromElr ? [to.leader, ...to.elr] : to.isr
+  const withRoom = candidates.filter((id) => !isReportedFull(to, id))
+  if (withRoom.includes(to.leader)) return orderProblem(decision, to, withRoom)
+  const better = withRoom.find((id) => isReady(decision.term, decision.after, to, id))
+  return better === undefined ? orderProblem(decision, to, candidates) : `broker ${better} has room and can lead`
 }
 
 function uncleanProblem({ from, to }: PartitionChange, decision: Decision): Finding {

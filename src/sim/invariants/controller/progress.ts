@@ -3,6 +3,7 @@
 import { apiByKey, apis } from '../../../protocol/apis.ts'
 import type { ControllerFact } from '../../model/controller/facts.ts'
 import type { Term } from '../../model/controller/term.ts'
+import { isReportedFull } from '../../model/metadata/cluster-state.ts'
 import type { Model } from '../../model/model.ts'
 import { checkEach, innerCheck, type Outcome, protocolRule } from '../invariant.ts'
 import { candidatesOf, describePartition, isReady } from './listeners.ts'
@@ -56,7 +57,12 @@ function* dutiesOf(term: Term): Generator<readonly [subject: string, withinMs: n
       `has not elected ${whom} of ${state.nameOf(partition)} ${describePartition(partition)}`
     if (leader < 0 && (term.allowsUnclean(state, topicId) ? replicas : candidatesOf(partition)).some(isAvailable))
       yield [subject, node.setting('unclean.leader.election.interval.ms'), lacks('a leader')]
-    else if (balances && partition.isr.includes(replicas[0]!) && isAvailable(replicas[0]!))
+    else if (
+      balances &&
+      partition.isr.includes(replicas[0]!) &&
+      isAvailable(replicas[0]!) &&
+      !isReportedFull(partition, replicas[0]!)
+    )
       yield [subject, node.setting('leader.imbalance.check.interval.seconds') * 1000, lacks('the preferred leader')]
   }
   // A node that is alone writes no NoOp records.

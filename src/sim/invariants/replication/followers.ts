@@ -1,12 +1,26 @@
 /** What the invariants of replication share about a leader's followers. */
 
+import { isReportedFull } from '../../model/metadata/cluster-state.ts'
 import { without } from '../../model/metadata/node-lists.ts'
 import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/node.ts'
 import type { FollowerFetch, Leadership } from '../../model/partitions/facts.ts'
 
+const FULL_DISK_LAG_US = 1_000_000
+
 export function lagUsOf({ node }: Replica): number {
   return node.setting('replica.lag.time.max.ms') * 1000
+}
+
+/** Whether the metadata that a leader has adopted says that a follower's disk is full. */
+export function knowsAsFull({ leaderships, metadataHistory }: Model, leader: Replica, follower: number): boolean {
+  const partition = metadataHistory.partitionAt(leader.log?.key ?? '', leaderships.of(leader)?.partitionEpoch ?? -1)
+  return partition !== undefined && isReportedFull(partition, follower)
+}
+
+/** How long a leader must let this follower lag. */
+export function allowedLagUs(model: Model, leader: Replica, follower: number): number {
+  return Math.min(lagUsOf(leader), knowsAsFull(model, leader, follower) ? FULL_DISK_LAG_US : Infinity)
 }
 
 type Fetch = Pick<FollowerFetch, 'brokerEpoch'>

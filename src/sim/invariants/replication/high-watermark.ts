@@ -5,7 +5,7 @@ import type { Model } from '../../model/model.ts'
 import type { Node, Replica } from '../../model/nodes/node.ts'
 import type { FollowerFetch, Leadership } from '../../model/partitions/facts.ts'
 import { innerCheck, protocolRule } from '../invariant.ts'
-import { byReplica, isEligible, lagUsOf, maximalIsr } from './followers.ts'
+import { allowedLagUs, byReplica, isEligible, lagUsOf, maximalIsr } from './followers.ts'
 
 export const highWatermark = protocolRule('S9 the high watermark follows the fetches', {
   statement:
@@ -59,7 +59,7 @@ function tooHighProblem(model: Model, replica: Replica, leadership: Leadership, 
   if (isr.length < minInSync) return `its ISR ${listed(isr)} is smaller than min.insync.replicas, ${minInSync}`
   const isJoiningBehind = ([id, fetch]: [number, FollowerFetch]): boolean =>
     fetch.offset < offset &&
-    !replica.node.mayHaveWaited(caughtUpUs.get(id) ?? -Infinity, lagUsOf(replica)) &&
+    !replica.node.mayHaveWaited(caughtUpUs.get(id) ?? -Infinity, allowedLagUs(model, replica, id)) &&
     isEligible(model, replica, id, fetch)
   const counted = [...maximalIsr(leadership), ...[...fetches].filter(isJoiningBehind).map(([id]) => id)]
   const behind = without(counted, [replica.node.id]).find((id) => (fetches.get(id)?.offset ?? -1) < offset)

@@ -5,12 +5,12 @@ import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/node.ts'
 import type { FollowerFetch, Leadership } from '../../model/partitions/facts.ts'
 import { checkEach, eachReplica, protocolRule } from '../invariant.ts'
-import { byReplica, isEligible, lagUsOf } from './followers.ts'
+import { allowedLagUs, byReplica, isEligible, knowsAsFull, lagUsOf } from './followers.ts'
 
 /** The state holds the followers that have just qualified for the ISR of a leader. */
 export const leadersProposeTheRightIsr = protocolRule('S21 leaders propose the right ISR', {
   statement:
-    'A leader proposes to add a follower exactly when it has caught up and its broker is active, and to remove one only after it has lagged for replica.lag.time.max.ms.',
+    'A leader proposes to add a follower exactly when it has caught up and its broker is active, and to remove one only after it has lagged for replica.lag.time.max.ms, or for a second on a full disk.',
   source: 'KIP-497; KIP-841; KIP-903; KAFKA-7128',
   initial: () => new WeakMap<Replica, { readonly follower: number; readonly atUs: number }>(),
   IsrAdopted: (_, { replica, isr, partitionEpoch }, { metadataHistory }) => {
@@ -64,14 +64,17 @@ function proposalProblem(model: Model, leadership: Leadership, fact: FactOf<'Isr
   }
   const keepsUp = (id: number) =>
     fetches.get(id)?.offset === replica.endOffset ||
-    !replica.node.mayHaveWaited(caughtUpUs.get(id) ?? -Infinity, lagUsOf(replica))
+    !replica.node.mayHaveWaited(caughtUpUs.get(id) ?? -Infinity, allowedLagUs(model, replica, id))
   const keptUp = leadership.isr.find((id) => !isr.some(({ brokerId }) => brokerId === id) && keepsUp(id))
-  return keptUp === undefined ? undefined : `node ${keptUp} has not lagged for ${lagUsOf(replica) / 1000} ms`
+  return keptUp === undefined
+    ? undefined
+    : `node ${keptUp} has not lagged for ${allowedLagUs(model, replica, keptUp) / 1000} ms`
 }
 
 function joinProblem(model: Model, replica: Replica, id: number, fetch: Pick<FollowerFetch, 'offset' | 'brokerEpoch'>) {
   const needed = Math.max(replica.highWatermark, model.leaderships.of(replica)?.epochStart ?? 0)
   if (fetch.offset < needed) return `has fetched at ${fetch.offset}, and the records below ${needed} may be committed`
+  if (fetch.offset < replica.endOffset && knowsAsFull(model, replica, id)) return 'lacks records, and its disk is full'
   if (isEligible(model, replica, id, fetch)) return undefined
   return 'is fenced or shutting down, or has restarted since its fetch'
 }

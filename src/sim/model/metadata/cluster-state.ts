@@ -8,7 +8,7 @@
 import { CONFIG_RESOURCE, NO_LEADER_CHANGE } from '../../../protocol/constants.ts'
 import { decodeMetadataRecord, type MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import { decodeRecords } from '../../../protocol/records.ts'
-import { LOST_DIRECTORY, type Uuid } from '../../../protocol/uuid.ts'
+import { FULL_DIRECTORY, LOST_DIRECTORY, type Uuid } from '../../../protocol/uuid.ts'
 import type { Batch } from '../../facts/batch.ts'
 import { noSecurity, securityAfter } from '../security/security-state.ts'
 
@@ -57,6 +57,11 @@ export function hasOtherCandidate(partition: CommittedPartition | undefined, id:
 /** Whether a broker has taken its replica out of service, by assigning it to the directory of lost replicas (KIP-858). */
 export function isWithdrawn({ replicas, directories }: CommittedPartition, id: number): boolean {
   return directories[replicas.indexOf(id)] === LOST_DIRECTORY
+}
+
+/** Whether a broker has reported that its disk has no room for the partition's new records. */
+export function isReportedFull({ replicas, directories }: CommittedPartition, id: number): boolean {
+  return directories[replicas.indexOf(id)] === FULL_DIRECTORY
 }
 
 export type RecordOf<Type extends MetadataRecord['type']> = Extract<MetadataRecord, { readonly type: Type }>
@@ -152,7 +157,7 @@ export class ClusterState {
   /** Whether a replica's broker is active and still has the replica's directory (KIP-858). */
   isAvailable({ replicas, directories }: CommittedPartition, id: number): boolean {
     const directory = directories[replicas.indexOf(id)]
-    return this.isActive(id) && this.brokers.get(id)!.directories.some((each) => each === directory)
+    return this.isActive(id) && [FULL_DIRECTORY, ...this.brokers.get(id)!.directories].includes(directory!)
   }
 
   /** Applies the next batch, and returns the records that take effect with it. */

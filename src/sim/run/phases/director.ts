@@ -3,7 +3,8 @@
  *
  * 1. Boot: the nodes start, and the topics are created.
  * 2. Safety: faults are injected while the programs work.
- * 3. Liveness: the core is healed (`core.ts`). It must recover, and the programs must finish.
+ * 3. Liveness: the core is healed (`core.ts`). It must recover, and the programs must finish. A full disk may outlast
+ *    the healing (`full-disks.ts`).
  * 4. The programs run their final checks and close. The idle cluster is observed, one broker applies retention on demand,
  *    and some nodes restart cleanly.
  * 5. The histories are checked.
@@ -22,6 +23,7 @@ import { runApplication } from './application.ts'
 import { allReady, boot } from './boot.ts'
 import { healCore } from './core.ts'
 import { SECOND_US, sleepUntil, unanswered, within } from './deadlines.ts'
+import { outlastFullDisks } from './full-disks.ts'
 import { checkLeaks, NOTHING_LEAKS } from './leaks.ts'
 import { Recovery } from './recovery.ts'
 import { runWhatIf } from './what-if.ts'
@@ -66,6 +68,7 @@ async function runPhases(run: Run): Promise<void> {
   await safetyPhase(run, working)
   const healed = healCore(run)
   const recoveries = sites.map((site) => new Recovery(run, site, healed))
+  await outlastFullDisks(run, healed)
   await allReady(run, healed, 'although all faults are healed')
   const finish = async (): Promise<void> => {
     const restUntilUs = await finishPrograms(run, recoveries, working)
