@@ -222,6 +222,11 @@ export interface LogRules extends LogOverrides {
   readonly replacesDirectorySyncs: boolean
   /** Whether names that differ only in case count as one on a disk that ignores case. Otherwise two logs share a directory. */
   readonly detectsIgnoredCase: boolean
+  /**
+   * Whether a load takes the producer snapshots again that a crash has lost. The log start offset may pass any segment, and only
+   * the snapshot behind that segment then knows its producers. KIP-98.
+   */
+  readonly restoresSnapshots: boolean
 }
 
 /** The rules of the correct broker. */
@@ -268,6 +273,7 @@ export const logRules: LogRules = {
   busyWaitMs: BUSY_WAIT_MS,
   replacesDirectorySyncs: true,
   detectsIgnoredCase: true,
+  restoresSnapshots: true,
   swapSteps: [
     ...(['checkpoint', 'sync-cleaned', 'sync-names', 'name-as-swap', 'sync-names'] as const),
     ...(['set-old-aside', 'sync-names', 'name-as-segment', 'sync-names'] as const),

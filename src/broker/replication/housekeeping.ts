@@ -212,6 +212,9 @@ export class Housekeeping {
       this.#options.partitions.startMoved(partition)
     } catch (error) {
       this.#options.directory.haltUnlessFull(asDiskError(error))
+      // The roll of an emptied log needs space, which the earlier segments can free.
+      const { baseOffset } = log.segments.at(-1)!
+      if (asDiskError(error).code === 'FULL' && baseOffset < start) this.#moveStart(partition, baseOffset)
     }
   }
 

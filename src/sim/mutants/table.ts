@@ -136,6 +136,7 @@ import { damagedReplicaStaysInService } from './log-damaged-replica-stays-in-ser
 import { jitterDelaysTheRoll } from './log-jitter-delays-the-roll.ts'
 import { lostSegmentLooksCompacted } from './log-lost-segment-looks-compacted.ts'
 import { nextMarkerDecides } from './log-next-marker-decides.ts'
+import { lostSnapshotStaysLost } from './log-lost-snapshot-stays-lost.ts'
 import { readsNotVerified } from './log-reads-not-verified.ts'
 import { repairDiscardsItsCopies } from './log-repair-discards-its-copies.ts'
 import { aReplicaMissesTheTombstone } from './log-replica-misses-the-tombstone.ts'
@@ -346,6 +347,7 @@ export const mutants: readonly Mutant[] = [
   readsNotVerified,
   damagedReplicaStaysInService,
   fullDiskKeepsLeading,
+  lostSnapshotStaysLost,
   validationSetsLogLevels,
   forwardedWithoutValidation,
   mutationsNeverRefused,

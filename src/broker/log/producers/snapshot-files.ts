@@ -11,25 +11,29 @@ import type { LogRules } from '../rules.ts'
 import type { ProducerEntry } from './producer-entry.ts'
 import { encodeProducerSnapshot, parseProducerSnapshot } from './producer-snapshot.ts'
 
-/**
- * Writes the snapshot at `offset` to the page cache and returns it open, for the next flush to sync and close. Returns
- * undefined if the disk is full. @throws {DiskError} for other failures.
- */
+type Place = { readonly world: World; readonly rules: LogRules; readonly directory: string }
+
+/** Like `writeSnapshot`, for one that only saves time. Returns undefined if the disk is full. */
 export function tryWriteSnapshot(
-  { world, rules, directory }: { readonly world: World; readonly rules: LogRules; readonly directory: string },
+  place: Place,
   offset: number,
   entries: readonly ProducerEntry[],
 ): DiskFile | undefined {
-  const bytes = encodeProducerSnapshot(entries, world.codecs, rules.snapshotBatchesMax)
   try {
-    return writeSnapshot(world, directory, offset, bytes)
+    return writeSnapshot(place, offset, entries)
   } catch (error) {
     if (error instanceof DiskError && error.code === 'FULL') return undefined
     throw error
   }
 }
 
-function writeSnapshot(world: World, directory: string, offset: number, bytes: Uint8Array): DiskFile {
+/** Writes the snapshot at `offset` to the page cache and returns it open, for the next flush to sync and close. @throws {DiskError} */
+export function writeSnapshot(
+  { world, rules, directory }: Place,
+  offset: number,
+  entries: readonly ProducerEntry[],
+): DiskFile {
+  const bytes = encodeProducerSnapshot(entries, world.codecs, rules.snapshotBatchesMax)
   const path = joinPath(directory, offsetFileName(offset, 'snapshot'))
   try {
     return writeFile(world.disk, path, bytes)

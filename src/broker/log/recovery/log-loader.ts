@@ -32,6 +32,7 @@ import { allowsGaps, type Doubt } from '../log-parts.ts'
 import { PartitionLog } from '../partition-log.ts'
 import { ProducerState } from '../producers/producer-state.ts'
 import { listSnapshots, removeStraySnapshots, syncSnapshot, tryWriteSnapshot } from '../producers/snapshot-files.ts'
+import { restoreSnapshots } from '../producers/snapshot-restoration.ts'
 import type { Damage } from '../segments/damage.ts'
 import { Segment } from '../segments/segment.ts'
 import { UndecidedOffsets } from '../undecided-offsets.ts'
@@ -146,6 +147,7 @@ class LogLoader {
   async #loadFiles(finder: EpochFinder, firstEpochStart: number | undefined): Promise<Doubt | undefined> {
     const files = this.#files
     this.#cleanedTo = Math.max(this.#cleanedTo, await files.list())
+    if (!this.#options.isClean) files.snapshots = await restoreSnapshots(this.#options, files.bases)
     // If no segment reaches the start offset, the log restarts there, because the missing records were never durable.
     const isOrphaned = this.#lost.isBeginningUnflushed(firstEpochStart)
     files.keepSegments(isOrphaned ? 'none' : this.#options.startOffset)

@@ -2,7 +2,7 @@
  * The segments of a log, oldest first. There is at least one, and the last is active. Compaction may have left gaps
  * between them.
  *
- * Rolls and removals are synchronous. A roll writes a producer snapshot, unless the disk is full, and requests a flush
+ * Rolls and removals are synchronous. A roll writes a producer snapshot, or fails, and requests a flush
  * of the finished segment. Segments that the cleaner has replaced are renamed and stay open for `file.delete.delay.ms`,
  * for reads in progress. Truncation is in `truncation.ts`. Source: Kafka's `LogSegments` and `LocalLog.roll`.
  */
@@ -12,7 +12,13 @@ import type { LogConfig } from '../../config/topic-settings.ts'
 import { asDiskError } from '../files.ts'
 import type { LogFlusher } from '../log-flusher.ts'
 import type { LogParts } from '../log-parts.ts'
-import { listSnapshots, removeSnapshot, removeSnapshotsBelow, tryWriteSnapshot } from '../producers/snapshot-files.ts'
+import {
+  listSnapshots,
+  removeSnapshot,
+  removeSnapshotsBelow,
+  tryWriteSnapshot,
+  writeSnapshot,
+} from '../producers/snapshot-files.ts'
 import { Segment } from './segment.ts'
 
 export class SegmentList {
@@ -42,8 +48,9 @@ export class SegmentList {
     assert(baseOffset >= this.active.batchesEnd, 'a segment begins behind the batches of the one before')
     const { world, directory, observer } = this.#parts
     const { endOffset, batchesEnd } = this.active
+    // Without the snapshot, the log would forget the producers of this segment when retention has removed it.
+    this.#flusher.snapshotWritten(writeSnapshot(this.#parts, baseOffset, this.#parts.producers.entries()))
     this.active.finish()
-    this.#takeSnapshot(baseOffset)
     this.#flusher.segmentFinished(this.active)
     this.#segments.push(new Segment(world, directory, baseOffset, config))
     if (endOffset > baseOffset) {

@@ -94,9 +94,8 @@ export const indexesAreComplete = innerCheck('S20 indexes are complete', {
     "A segment's offset index has an entry exactly every index.interval.bytes, and the time index of a finished segment ends with its highest timestamp. Each roll takes a producer snapshot, and no index or snapshot outlives its segment.",
   source: 'Kafka’s LogSegment.append and onBecomeInactiveSegment',
   scope: 'node',
-  SegmentRolled(_, { replica: { name, node }, baseOffset: offset }, { isExcused, nowUs }) {
+  SegmentRolled(_, { replica: { name, node }, baseOffset: offset }) {
     if (node.disk().readNumbered(name, offset, 'snapshot') !== undefined) return true
-    if (isExcused('missing index entries, leftover files', node.hadDiskTroubleSince(nowUs))) return undefined
     return { message: `${name} has no producer snapshot for its new segment ${offset}`, offset }
   },
   LogInspected(_, { replica, disk, segments }, { isExcused }) {

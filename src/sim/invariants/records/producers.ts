@@ -45,6 +45,23 @@ export const idempotence = guarantee('S10 idempotence', {
   },
 })
 
+export const snapshotsCoverDeletions = guarantee('S10 snapshots cover what retention deletes', {
+  statement:
+    'Whatever a crash has taken, a loaded log has a producer snapshot at the base of each segment that follows batches of a producer. So it remembers the producer when those batches are deleted.',
+  source: 'KIP-98; durability contract',
+  scope: 'node',
+  readsFiles: true,
+  LogLoaded(_, { replica: { name, node, producers, mayLackSnapshots } }) {
+    if (mayLackSnapshots) return undefined
+    const firstOffset = Math.min(...[...producers.values()].map(({ headers, last }) => (headers[0] ?? last).baseOffset))
+    const disk = node.disk()
+    return checkEach(disk.numbered(name, 'log', firstOffset + 1), ({ offset }) => {
+      const message = `${name} is loaded without a producer snapshot at its segment ${offset}`
+      return disk.readNumbered(name, offset, 'snapshot') !== undefined || { message, offset }
+    })
+  },
+})
+
 /** The last batches of the producer in this epoch, back to where its sequence last started again. */
 function knownBatches({ producers }: Replica, { producerId, producerEpoch }: BatchHeader): readonly BatchHeader[] {
   const producer = producers.get(producerId)

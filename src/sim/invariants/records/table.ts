@@ -2,5 +2,5 @@
 
 export { acknowledgedRecordsSurvive } from './acknowledged-records-survive.ts'
 export { deletionsLast, retention } from './deletions.ts'
-export { idempotence, monotoneEpochs, producerExpiry, producerOrder } from './producers.ts'
+export { idempotence, monotoneEpochs, producerExpiry, producerOrder, snapshotsCoverDeletions } from './producers.ts'
 export { consistentRead, protocol, timestamps, watermarks } from './served.ts'

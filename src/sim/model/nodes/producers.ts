@@ -42,8 +42,8 @@ class ProducerState {
   }
 
   /**
-   * The broker may not know the producer, because it has expired, or because retention or compaction may have removed its batches
-   * before the log was loaded or truncated. An unknown producer may use any sequence and epoch (KIP-360).
+   * The broker may not know the producer, because it has expired, or because its batches were removed and no snapshot need have it
+   * when the log was loaded or truncated. An unknown producer may use any sequence and epoch (KIP-360).
    */
   get mayBeForgotten(): boolean {
     return this.wasRemoved || this.isBelow(this.expiredEnd)
@@ -102,13 +102,14 @@ export class Producers extends Map<number, ProducerState> {
     this.transactions.push(begun)
   }
 
-  rebuild(batches: readonly Batch[], startOffset: number, wasCleaned: boolean): void {
+  /** The producers whose batches are all below `unknownEnd` may be forgotten. */
+  rebuild(batches: readonly Batch[], unknownEnd: number, wasCleaned: boolean): void {
     this.clear()
     this.transactions.length = 0
     for (const batch of batches) this.add(batch)
     for (const producer of this.values()) {
       producer.rebuiltEnd = (batches.at(-1)?.header.lastOffset ?? -1) + 1
-      producer.wasRemoved = producer.isBelow(startOffset) || (wasCleaned && lastInEpoch(producer) === undefined)
+      producer.wasRemoved = producer.isBelow(unknownEnd) || (wasCleaned && lastInEpoch(producer) === undefined)
     }
   }
 }

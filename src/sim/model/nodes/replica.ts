@@ -23,6 +23,7 @@ export type Period = 'current' | 'recent' | 'all'
 export interface Host {
   readonly isInCluster: boolean
   readonly lastEnd: ProcessEnd | 'none'
+  readonly rot: { readonly hasOccurred: boolean }
   disk(): DiskView
   wasFullSince(sinceUs: number): boolean
   logConfigs(of: { readonly topicId: Uuid | undefined }, period: Period): readonly LogConfig[]
@@ -82,6 +83,7 @@ export class ReplicaState<Node extends Host> {
   /** The offset of the restart that discarded them. A crash may undo a later restart alone. */
   #discardedFor = 0
   #startAtLastFlush = 0
+  #wasEmptied = false
 
   constructor(node: Node, name: string, createdUs: number) {
     this.node = node
@@ -192,7 +194,16 @@ export class ReplicaState<Node extends Host> {
     if (role === 'leader') this.epochsLed.add(leaderEpoch)
   }
 
+  /**
+   * Whether the snapshots need not know every producer of the deleted records: the log was emptied for its leader, as in Kafka, or
+   * a snapshot may have rotted, or was computed from compacted batches.
+   */
+  get mayLackSnapshots(): boolean {
+    return this.#wasEmptied || this.wasCleaned || this.node.rot.hasOccurred
+  }
+
   applyTruncation(endOffset: number): void {
+    this.#wasEmptied ||= endOffset > this.endOffset || (endOffset <= this.startOffset && endOffset > 0)
     if (endOffset > this.endOffset) this.startOffset = endOffset
     if (endOffset <= this.activeBase) this.activeBase = 0
     if (!this.isMetadata) this.highWatermark = Math.min(this.highWatermark, endOffset)
@@ -209,6 +220,7 @@ export class ReplicaState<Node extends Host> {
   }
 
   applyRestart(offset: number): void {
+    this.#wasEmptied = true
     if (!this.isMetadata) this.highWatermark = offset
     for (const { header } of this.#batches) this.epochsLost.add(header.leaderEpoch)
     const discarded = this.#batches.splice(0)
@@ -239,7 +251,7 @@ export class ReplicaState<Node extends Host> {
   #cut(endOffset: number): void {
     this.rewrites++
     this.#batches.length = firstBatchFrom(this.#batches, endOffset)
-    this.#producers.rebuild(this.#batches, this.startOffset, this.wasCleaned)
+    this.#producers.rebuild(this.#batches, this.mayLackSnapshots ? this.startOffset : 0, this.wasCleaned)
     this.endOffset = endOffset
     this.exposedEnd = Math.min(this.exposedEnd, endOffset)
   }

@@ -8,10 +8,11 @@ import type { BrokerEvent } from '../../../../src/broker/observe/events.ts'
 import { type LogLine, Observer } from '../../../../src/broker/observe/observer.ts'
 import { Partitions } from '../../../../src/broker/replication/partitions.ts'
 import { replicationRules } from '../../../../src/broker/replication/rules.ts'
-import { batchOf, configOf } from '../../../../src/properties/fixtures/log-fixture.ts'
+import { batchOf, configOf, flush, snapshotFile } from '../../../../src/properties/fixtures/log-fixture.ts'
 import { configRecords, partitionRecord, topicRecord } from '../../../../src/properties/fixtures/metadata-records.ts'
 import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-machine.ts'
 import type { Uuid } from '../../../../src/protocol/uuid.ts'
+import { promised } from '../../../../src/world/promises.ts'
 import { alone } from '../../../support/broker/replication/alone.ts'
 
 const name = 'orders-0'
@@ -152,6 +153,45 @@ describe('retention', () => {
       const lastSequences = producers.entries().map(({ batches }) => batches.at(-1)?.lastSequence)
       expect(lastSequences, `seed ${seed}`).toEqual([endOffset - 1])
     }
+  })
+
+  it.for(['retention', 'a later append'])(
+    'forgets no producer if a power loss takes the snapshot of a segment that %s has begun at the log start',
+    async (cause) => {
+      const partitions = await partitionsWith(expiring)
+      const log = append(partitions, 0)
+      await flush(machine, log)
+      machine.node.disk.injector = ({ kind, path }) =>
+        kind === 'sync' && path.startsWith(name) ? { kind: 'delay', us: 60_000_000 } : undefined
+      log.moveStart(1, cause === 'retention' ? 'roll' : 'keep')
+      await machine.run(promised(machine.world.promises, (done) => directory.checkpoint((error) => done(error, null))))
+      if (cause !== 'retention') log.append(batchOf(), 0)
+      machine.crash('kill')
+      machine.node.disk.injector = undefined
+      machine.startProcess().disk.remove(snapshotFile(1))
+      for (const _start of ['from the segment', 'from the new snapshot']) {
+        await machine.run(open())
+        const logs: PartitionLog[] = []
+        await machine.run(directory.start(async () => void logs.push(await directory.load(name, configOf(expiring)))))
+        expect(logs[0]!.startOffset).toBe(1)
+        const retry = batchOf({ producerId: 7, producerEpoch: 0, baseSequence: 0 })
+        expect(logs[0]!.append(retry, 0)).toMatchObject({ kind: 'duplicate' })
+        machine.crash('powerLoss')
+        machine.startProcess()
+      }
+    },
+  )
+
+  it('deletes the finished segments if the disk has no room for the snapshot of a roll', async () => {
+    const partitions = await partitionsWith(expiring)
+    append(partitions, 0)
+    const log = append(partitions, 1)
+    await flush(machine, log)
+    machine.node.disk.injector = ({ kind, path }) =>
+      kind === 'append' && path.endsWith('.snapshot') ? { kind: 'full' } : undefined
+    partitions.startHousekeeping()
+    expect(await until('SegmentDeleted', 1)).toBe(true)
+    expect([log.startOffset, log.segments.length]).toEqual([1, 1])
   })
 
   it('deletes everything in the end, and keeps the active segment', async () => {

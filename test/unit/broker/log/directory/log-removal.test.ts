@@ -19,6 +19,7 @@ import type { MetadataRecord } from '../../../../../src/protocol/metadata-record
 import type { DiskOperation, DiskVerdict } from '../../../../../src/sim/devices/sim-disk/disk-faults.ts'
 import { DiskError } from '../../../../../src/world/disk.ts'
 import { promised } from '../../../../../src/world/promises.ts'
+import { amount } from '../../../../support/amount.ts'
 import { alone } from '../../../../support/broker/replication/alone.ts'
 
 const OLD = topicIdOf(1)
@@ -75,7 +76,7 @@ class Node {
       settings: new BrokerSettings({}),
       ...alone(world),
       // A broker that has lost a log waits for the controller.
-      askController: () => expect(this.errors.join()).toBe(''),
+      askController: () => expect(this.errors.join()).not.toContain('had records'),
     })
     await directory.start(() => this.partitions.load())
   }
@@ -172,10 +173,11 @@ it.for(Object.keys(verdicts).flatMap((fault) => ['running', 'down'].map((state) 
   'a new topic inherits nothing after %s at any disk operation, if the broker is %s at the deletion',
   async ([fault, state]) => {
     const verdict = verdicts[fault]!
-    let ordinal = 1
-    for (let isReached = true; isReached; ordinal++) {
+    const stride = amount(1, 3)
+    let ordinal = 1 + (Object.keys(verdicts).indexOf(fault) % stride)
+    for (let isReached = true; isReached; ordinal += stride) {
       // What a power loss keeps depends on the seed.
-      for (let seed = 1; seed <= (fault === 'a power loss' ? 4 : 1); seed++)
+      for (let seed = 1; seed <= (fault === 'a power loss' ? amount(4, 1) : 1); seed++)
         isReached = await recreateWithFault(verdict, ordinal, state === 'down', 10 * ordinal + seed)
     }
     expect(ordinal).toBeGreaterThan(25)

@@ -50,11 +50,12 @@ describe('producers after a restart', () => {
       { ...from(8, 0), values: [value(11)] },
     ])
     appendAll(log, [{ values: [value(12)] }])
+    const whole = machine.peek(snapshotFile(12))
     const loaded = await reloadAfter(machine, () => {
       machine.node.disk.rot(snapshotFile(12), 20, 3)
     })
     expect(loaded.producers.entries().map(({ producerId }) => producerId)).toEqual([7, 8])
-    expect(machine.names(DIRECTORY)).not.toContain('00000000000000000012.snapshot')
+    expect(machine.peek(snapshotFile(12))).toEqual(whole)
   })
 
   it('are restored even if their batches were deleted after a crash had lost their snapshot', async () => {
@@ -72,7 +73,7 @@ describe('producers after a restart', () => {
     expect(reloaded.producers.entries().map(({ producerId }) => producerId)).toEqual([7])
     machine.crash('powerLoss')
     machine.startProcess()
-    expect(machine.node.disk.durable(snapshotFile(14)).length).toBeGreaterThan(0)
+    expect(machine.node.disk.durable(snapshotFile(12)).length).toBeGreaterThan(0)
   })
 
   it('keep every batch that they may retry, however often the broker is killed', async () => {
@@ -168,10 +169,14 @@ describe('producers after a restart', () => {
     appendAll(log, [{ ...from(7, 0), values: [value(10)] }])
     const loaded = await stopAndLoad(log)
     appendAll(loaded, [{ values: [value(11)] }, { values: [value(12)] }])
-    await reloadAfter(machine, () => {
-      machine.world.disk.remove(snapshotFile(12))
-      machine.node.disk.capacityBytes = machine.node.disk.usedBytes
-    })
+    await reloadAfter(
+      machine,
+      () => {
+        machine.world.disk.remove(snapshotFile(12))
+        machine.node.disk.capacityBytes = machine.node.disk.usedBytes
+      },
+      { recoveryPoint: 13 },
+    )
     expect(machine.names(DIRECTORY)).toContain('00000000000000000011.snapshot')
     expect(machine.names(DIRECTORY)).not.toContain('00000000000000000013.snapshot')
   })

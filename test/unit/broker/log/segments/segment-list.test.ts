@@ -51,11 +51,15 @@ describe('the segments of a log', () => {
     expect(names('.snapshot')).toEqual([1, 2])
   })
 
-  it('continue with a warning if the disk has no room for a producer snapshot', () => {
+  it('do not roll while the disk has no room for a producer snapshot', () => {
     machine.node.disk.injector = ({ kind, path }) =>
       kind === 'append' && path.includes('.snapshot') ? { kind: 'full' } : undefined
-    append(2)
-    expect([bases(), machine.halts]).toEqual([[0, 1], []])
+    append(1)
+    expect(log.append(batchOf(), 0)).toMatchObject({ kind: 'failed', error: { code: 'FULL' } })
+    expect([bases(), machine.halts]).toEqual([[0], []])
+    machine.node.disk.injector = undefined
+    append(1)
+    expect([bases(), names('.snapshot')]).toEqual([[0, 1], [1]])
   })
 
   it('are deleted with their files, oldest first, if they are wholly below an offset', () => {
