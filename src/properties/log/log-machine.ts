@@ -14,7 +14,12 @@ import * as ofHousekeeping from '../../sim/invariants/progress/housekeeping.ts'
 import { logsAreCompacted } from '../../sim/invariants/progress/logs-are-compacted.ts'
 import { acknowledgedRecordsSurvive } from '../../sim/invariants/records/acknowledged-records-survive.ts'
 import { deletionsLast, retention } from '../../sim/invariants/records/deletions.ts'
-import { idempotence, monotoneEpochs, producerExpiry } from '../../sim/invariants/records/producers.ts'
+import {
+  idempotence,
+  monotoneEpochs,
+  producerExpiry,
+  snapshotsCoverDeletions,
+} from '../../sim/invariants/records/producers.ts'
 import { tombstonesWaitForReplicas } from '../../sim/invariants/replicas/tombstones.ts'
 import { fencing } from '../../sim/invariants/transactions/fencing.ts'
 import { truncatedTransactions } from '../../sim/invariants/transactions/read-committed.ts'
@@ -51,7 +56,7 @@ interface Trap {
 const invariants = [
   ...[...Object.values(ofDisks), ...Object.values(ofHousekeeping), logsAreCompacted, tombstonesWaitForReplicas],
   ...[acknowledgedRecordsSurvive, retention, deletionsLast],
-  ...[idempotence, monotoneEpochs, producerExpiry, fencing, truncatedTransactions],
+  ...[idempotence, monotoneEpochs, producerExpiry, snapshotsCoverDeletions, fencing, truncatedTransactions],
 ]
 
 const usualSettings: Settings = {
@@ -189,7 +194,12 @@ export class LogMachine {
       this.process = new LogProcess(this.node.startProcess(), this.topics, this.#settings, this.context.rules.log)
       this.#isRunning = true
       this.#end = 'process-kill'
+      // A start may wait for space, which an operator then frees.
+      const operator = this.process.world.clock.setTimer(WAIT_US_MAX / 2, () => {
+        this.node.disk.othersBytes = 0
+      })
       this.#await(this.process.start(), () => {
+        operator.cancel()
         const { isClean, previousBrokerEpoch: epoch } = this.process.directory
         ensureSame('the broker epoch of the last clean shutdown', epoch, isClean ? this.#stops : -1)
         this.model.apply({ type: 'ProcessReady', node: BROKER })

@@ -37,8 +37,8 @@ function drawEventsMax({ seed, services, nodes }: Plan): number | undefined {
   return rotatingChooserOf(seed, 'length').pick('length', lengths[kind])
 }
 
-/** Longer than any run. */
-const LASTING_MS = 3_600_000
+/** Longer than any safety phase. */
+const LASTING_MS = 600_000
 
 /** A broker's disk fills up while the clients write, and stays full after the healing. Only a whole run gets that far. */
 export function withLastingFullDisk(choose: Chooser, plan: Plan): Plan {

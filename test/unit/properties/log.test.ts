@@ -15,6 +15,7 @@ testProperty(durability, [
   'samsa-windows-forgets-a-rename',
   'kafka-9835-size-asked-a-second-time',
   'log-jitter-delays-the-roll',
+  'log-lost-snapshot-stays-lost',
 ])
 testProperty(compaction, [
   'kafka-14055-markers-compacted-by-key',

@@ -16,6 +16,7 @@
  *   so one is accepted only below the recovery point or the cleaner's checkpoint, or if there are no checkpoints
  *   because only the partitions were copied. It is damage if the notes say that those segments were adjacent.
  *
+ * The snapshots that a crash has taken are restored first (`producers/snapshot-restoration.ts`).
  * Producer state comes from the newest valid snapshot and the batches after it (`producer-recovery.ts`). If the active
  * segment has lost its snapshot, a new one is written so that retention can delete at once. Older snapshots that are
  * not at a segment's base are removed. For leader epochs, see `epoch-recovery.ts`. Source: Kafka's `LogLoader`,

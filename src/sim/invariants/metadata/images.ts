@@ -3,7 +3,7 @@ import type { MetadataResponse } from '../../../protocol/messages/03-metadata.ts
 import { ZERO_UUID } from '../../../protocol/uuid.ts'
 import type { SeenRequest } from '../../facts/wire-tap.ts'
 import type { FactOf } from '../../model/facts.ts'
-import type { CommittedPartition } from '../../model/metadata/cluster-state.ts'
+import { type CommittedPartition, isReportedFull } from '../../model/metadata/cluster-state.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import { sameOrder } from '../../model/metadata/node-lists.ts'
 import type { Model } from '../../model/model.ts'
@@ -128,6 +128,8 @@ export function convergenceProblem(model: Model, { core, endOffset }: Omit<FactO
     const misplaced = partition.replicas.find((id) => core.includes(id) && !model.metadata.isAvailable(partition, id))
     if (misplaced !== undefined)
       return `broker ${misplaced} cannot lead ${model.metadata.nameOf(partition)}, because it lacks that log directory`
+    const full = partition.replicas.find((id) => core.includes(id) && isReportedFull(partition, id))
+    if (full !== undefined) return `broker ${full} still reports a full disk for ${model.metadata.nameOf(partition)}`
   }
   const unknown = core.find((id) => model.voters.includes(id) && !model.metadata.controllers.includes(id))
   return unknown === undefined ? undefined : `controller ${unknown} is not registered`

@@ -96,7 +96,9 @@ describe('a leader whose disk is full', () => {
     const { cluster, state, fill } = await withRecord()
     const commit = async (committedOffset: number) => {
       const { topicId } = state()
-      const topics = [{ name: 'orders', topicId, partitions: [{ partitionIndex: 0, committedOffset, committedMetadata: '' }] }]
+      const topics = [
+        { name: 'orders', topicId, partitions: [{ partitionIndex: 0, committedOffset, committedMetadata: '' }] },
+      ]
       const body = { groupId: 'billing', generationIdOrMemberEpoch: -1, memberId: '', topics }
       const response = await cluster.ask(state(OFFSETS_TOPIC).leader, apis.offsetCommit, body)
       return errorName(response.topics[0]!.partitions[0]!.errorCode)
