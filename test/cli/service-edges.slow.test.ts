@@ -59,7 +59,12 @@ test.for<[string, string, number, RegExp]>([
     10,
     /→ LOST rows.*→ WRONG VALUE.*\nLOST rows in db.orders/s,
   ],
-  ['parks', '--only refuse-dependency --dead-letters errors', 0, /PASSED.*in the dead letters: \d+ inputs/s],
+  [
+    'parks',
+    '--only refuse-dependency --dead-letters errors',
+    1,
+    /INCOMPLETE.*in the dead letters: \d+ inputs.*db.orders, because a parked input has only some/s,
+  ],
   [
     'parks-known',
     '--only kill-after-dependency --dead-letters errors',
