@@ -16,7 +16,7 @@ export const ExitCode = {
   usage: 64,
   /** A bug in samsa itself. */
   simulatorBug: 70,
-  /** Ended by Ctrl-C. */
+  /** Ended by Ctrl-C, or by a closed pipe. */
   interrupted: 130,
 } as const
 

@@ -119,7 +119,7 @@ test.each([
   expect(stderr).toMatch(reason)
 })
 
-test('an empty folder gets a warning, and is no failure', async () => {
+test('an empty folder fails, because nothing was graded', async () => {
   const { code, stderr } = await run('grade', '.')
-  expect([code, stderr]).toEqual([0, '.: there are no files in it\n'])
+  expect([code, stderr]).toEqual([1, '.: there are no files in it\n'])
 })

@@ -38,7 +38,9 @@ await measure('unchanged')
 const slowed = await compare('slowed')
 const unchanged = await compare('unchanged')
 print(`Exit codes: ${slowed} for the slowed broker, ${unchanged} for the unchanged one.`)
-process.exit(slowed === ExitCode.promiseBroken && unchanged === ExitCode.ok ? 0 : 1)
+// Whether the noise lets the comparison decide depends on the machine.
+const isNoRegression = unchanged === ExitCode.ok || unchanged === ExitCode.noProgress
+process.exit(slowed === ExitCode.promiseBroken && isNoRegression ? 0 : 1)
 
 /** Timers are late, so it measures each stop, and lets the broker run until the share is right again. */
 async function slowDown(signal: AbortSignal): Promise<number> {

@@ -145,9 +145,9 @@ function reportFailures(result: Pick<ClusterBenchmark, 'failures' | 'wasInterrup
 /** Runs a measurement with a progress display, and lets signals interrupt it. */
 async function withProgress<T>(measure: (watcher: BenchWatcher) => Promise<T>): Promise<T> {
   const interruption = new Interruption()
-  // The default action of SIGTERM would skip the exit handlers and leave the child processes running.
+  // The default action of these signals would skip the exit handlers and leave the child processes running.
   const end = (): void => process.exit(ExitCode.interrupted)
-  process.on('SIGTERM', end)
+  process.on('SIGTERM', end).on('SIGHUP', end)
   const progress = startBenchProgress({ stream: process.stderr, nowMs: () => performance.now() })
   try {
     return await measure({ progress: progress.update, isInterrupted: () => interruption.wasAsked })
@@ -155,7 +155,7 @@ async function withProgress<T>(measure: (watcher: BenchWatcher) => Promise<T>): 
     throw operatingFailure(`the benchmark could not be run: ${messageOf(error)}`, error)
   } finally {
     progress.stop()
-    process.off('SIGTERM', end)
+    process.off('SIGTERM', end).off('SIGHUP', end)
     interruption.dispose()
   }
 }

@@ -219,7 +219,11 @@ function addCompare(bench: Command, done: (code: ExitCode) => void): void {
     .argument('<after>', 'the result to compare with it')
     .option('--threshold <percent>', 'how much worse a figure may be', integerIn(0, 99), 10)
     .option('--target <name>', 'the broker to compare (default: the first of each result)')
-    .option('--require <measures>', 'exit with 11 if these are undecided, such as produce,transactions', measures)
+    .option(
+      '--require <measures>',
+      'exit with 11 if these are undecided too, such as transactions; produce and catch-up read always count',
+      measures,
+    )
     .action(async (before: string, after: string, options: CompareOptions) => {
       // The parent command takes its options from anywhere in the line.
       const [misplaced] = typedOptions(bench)

@@ -1,6 +1,7 @@
 /** `samsa bench compare`: compares two saved benchmarks, and fails on a regression. */
 
 import { type Comparison, compareResults, isRegression, isUndecided } from '../../bench/compare/compare-results.ts'
+import type { Measure } from '../../bench/compare/figure.ts'
 import { figuresOf } from '../../bench/compare/figures-of.ts'
 import { newFailures } from '../../bench/compare/new-failures.ts'
 import { comparisonLines } from '../../bench/report/comparison.ts'
@@ -17,6 +18,9 @@ import { wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
 import type { CompareOptions } from './options.ts'
 import { type SavedResult, savedResult } from './result-file.ts'
+
+/** The rates of a benchmark's headline. A comparison passes only if it rules out a loss in them. */
+const HEADLINE: readonly Measure[] = ['produce', 'catch-up read']
 
 /** @throws {CommandError} if nothing can be compared, so that such a comparison never passes. */
 export function compare(beforePath: string, afterPath: string, options: CompareOptions): ExitCode {
@@ -95,14 +99,17 @@ function figuresProblem({ measures }: Comparison): string | undefined {
 /** The reasons why a comparison without a regression does not pass. */
 function doubtsOf({ measures, thresholdPercent }: Comparison, required: readonly string[]): readonly string[] {
   const short = measures.flatMap(({ figures }) => figures).filter(({ change }) => change === 'too few runs').length
+  const compared = HEADLINE.filter((wanted) => measures.some(({ name }) => name === wanted))
+  const headline = compared.length > 0 ? compared : ['tail read']
   return [
     ...(short === 0 ? [] : [`too few runs for ${counted(short, 'figure')}; measure both with --repeats 4 or more`]),
-    ...required.flatMap((wanted) => {
+    ...[...new Set([...headline, ...required])].flatMap((wanted) => {
       const figures = measures.find(({ name }) => name === wanted)?.figures
       if (figures === undefined) return `${wanted} is required, but was not compared`
       const means = figures.filter(({ point }) => point === undefined)
       const isOpen = (means.length > 0 ? means : figures).some(isUndecided)
-      return isOpen ? `${wanted} is required, but may be more than ${thresholdPercent} % worse` : []
+      if (!isOpen) return []
+      return `${wanted} may be more than ${thresholdPercent} % worse; measure both with more --repeats and --seconds, or raise --threshold`
     }),
   ]
 }

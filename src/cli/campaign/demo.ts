@@ -44,7 +44,8 @@ export async function demo(options: DemoOptions, provenance: Provenance): Promis
   const ofProperties = await showProperties(provenance)
   if (ofProperties !== ExitCode.ok) return ofProperties
   const showsExample = hasExample()
-  if (showsExample) await showExample(provenance, outputs)
+  const example = showsExample ? await showExample(provenance, outputs) : undefined
+  if (example?.wasInterrupted) return ExitCode.interrupted
   const part = showsExample ? 3 : 2
   // It loses acknowledged records, which needs no explanation, and few seeds are needed to catch it.
   const mutant = directoryNotSynced
@@ -70,7 +71,8 @@ export async function demo(options: DemoOptions, provenance: Provenance): Promis
   const samsa = samsaCommand()
   print(`Next, check a whole guarantee: ${samsa} properties ordering`)
   print(`Simulate your own service: ${samsa} chaos --app FILE\nOr start a real broker: ${samsa} up`)
-  return outputs.exitCode(hunted.shrunk === undefined ? ExitCode.promiseBroken : ExitCode.ok)
+  const hasMissedBug = [hunted, example].some((each) => each !== undefined && each.shrunk === undefined)
+  return outputs.exitCode(hasMissedBug ? ExitCode.promiseBroken : ExitCode.ok)
 }
 
 async function showProperties(provenance: Provenance): Promise<ExitCode> {
@@ -88,12 +90,13 @@ function hasExample(): boolean {
   return existsSync(EXAMPLE) && folders.some((folder) => existsSync(`${folder}/kafkajs`))
 }
 
-async function showExample(provenance: Provenance, outputs: Outputs): Promise<void> {
+async function showExample(provenance: Provenance, outputs: Outputs): Promise<ChaosReport> {
   print('2. A billing service on kafkajs runs unmodified in the simulator, while it and its brokers fail.')
   const options = { app: fileURLToPath(EXAMPLE), from: FIRST_SEED, jobs: 1, report: `${FOLDER}-payments` }
   const { report } = await campaignReport(options, null, provenance)
   for (const line of [...(report.shrunk === undefined ? verdictLines(report) : []), '']) print(line)
   await write(outputs, options.report, report)
+  return report
 }
 
 async function write(outputs: Outputs, folder: string, ...reports: readonly ChaosReport[]) {

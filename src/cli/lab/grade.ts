@@ -50,7 +50,7 @@ function publish(report: GradeReport, { csv, gradescope }: GradeOptions, outputs
   for (const line of lines) process.stderr.write(`${printable(line)}\n`)
   outputs.write(csv, () => csvOf(report))
   outputs.write(gradescope, () => gradescopeOf(report))
-  return ungraded.length > 0 || isInDoubt || isMixed ? ExitCode.failed : ExitCode.ok
+  return rows.length === 0 || ungraded.length > 0 || isInDoubt || isMixed ? ExitCode.failed : ExitCode.ok
 }
 
 /** One student's course folder among the lab's attempts must neither get its code run nor cost the others their grades. */

@@ -11,6 +11,8 @@ import type { OutputKind } from '../../real/outputs/own-output.ts'
 import { CSV_FILE, kindOfFile, PAGE_FILE, RESULT_FILE } from '../../real/outputs/report-files.ts'
 import { messageOf } from '../../world/message-of.ts'
 import { operatingFailure, wrongUsage } from '../command-error.ts'
+import { exitGuard } from '../process/exit-guard.ts'
+import { removeVerdict } from './earlier-verdicts.ts'
 import { Outputs } from './outputs.ts'
 
 const FILE_OPTIONS = ['json', 'junit', 'csv', 'svg', 'gradescope', 'html', 'out'] as const
@@ -39,7 +41,10 @@ interface PlannedFile {
   readonly kind: OutputKind
 }
 
-/** Checks the paths, creates the folder of `--report`, and returns the writer of the outputs. @throws {CommandError} */
+/**
+ * Checks the paths, creates the folder of `--report`, removes an earlier verdict, and returns the writer of the outputs.
+ * @throws {CommandError}
+ */
 export function prepareOutputs(paths: OutputPaths, expected: Expected = {}): Outputs {
   const { defaultReport, reportParts = [], plans = [], inputs = [] } = expected
   const named = FILE_OPTIONS.flatMap((name): PlannedFile[] => {
@@ -53,7 +58,11 @@ export function prepareOutputs(paths: OutputPaths, expected: Expected = {}): Out
     .filter((path) => existsAlready(dirname(path)))
     .map((path): PlannedFile => ({ option: 'a plan', path, kind: 'plan' }))
   checkFiles([...named, ...ofReport, ...ofPlans], inputs)
-  return new Outputs()
+  const outputs = new Outputs()
+  const remove = () => removeVerdict({ ...paths, report: folder }, outputs, reportParts)
+  remove()
+  if (named.length > 0 || folder !== undefined) exitGuard.onUnreadPass(remove)
+  return outputs
 }
 
 function createReportFolder(folder: string, named: readonly PlannedFile[]): void {

@@ -1,9 +1,10 @@
 /**
  * Handles Ctrl-C. The first one asks a command to finish with its results so far, and the second ends the process at
- * once.
+ * once. A write to standard output that fails asks the same, because nobody will read the result.
  */
 
 import { ExitCode } from '../exit-codes.ts'
+import { standardOutput } from './standard-output.ts'
 
 interface InterruptionOptions {
   /** The signals that count as Ctrl-C. Default: SIGINT. */
@@ -13,8 +14,8 @@ interface InterruptionOptions {
 }
 
 export class Interruption {
-  wasAsked = false
-  /** Resolves at the first Ctrl-C. */
+  wasAsked = standardOutput.state !== 'open'
+  /** Resolves when `wasAsked` becomes true. */
   readonly asked: Promise<void>
   readonly #signals: readonly NodeJS.Signals[]
   readonly #onSignal: () => void
@@ -25,16 +26,19 @@ export class Interruption {
     { signals = ['SIGINT'], repeatMs = 0 }: InterruptionOptions = {},
   ) {
     this.#signals = signals
-    let askedMs = 0
+    let askedMs: number | undefined
     let resolveAsked: () => void = () => undefined
     this.asked = new Promise((resolve) => {
-      resolveAsked = resolve
+      resolveAsked = () => {
+        this.wasAsked = true
+        resolve()
+      }
     })
+    void standardOutput.lost.then(resolveAsked)
     this.#onSignal = () => {
-      if (this.wasAsked && performance.now() - askedMs < repeatMs) return
-      if (this.wasAsked) process.exit(ExitCode.interrupted)
+      if (askedMs !== undefined && performance.now() - askedMs < repeatMs) return
+      if (askedMs !== undefined) process.exit(ExitCode.interrupted)
       askedMs = performance.now()
-      this.wasAsked = true
       process.stderr.write(`\nInterrupted: ${next}. Press Ctrl-C again to exit at once.\n`)
       resolveAsked()
     }

@@ -1,26 +1,34 @@
-/** Handles write errors on standard output and standard error. */
+/**
+ * Write errors on standard output and standard error. They never end the process, because its work would be left half done.
+ * A command that need not go on without a reader asks `standardOutput`.
+ */
 
-import { type CommandError, operatingFailure } from '../command-error.ts'
-import { ExitCode } from '../exit-codes.ts'
 import { sayFailure } from './log-lines.ts'
 
-/** Exits the process if standard output fails, unless the command has its own error listener. */
-export function endWhenOutputFails(): void {
-  // A broker must outlive the reader of its log, and there is nowhere to report the failure.
-  process.stderr.on('error', () => undefined)
-  process.stdout.on('error', (error) => {
-    if (process.stdout.listenerCount('error') > 1) return
-    if (isBrokenPipe(error)) process.exit(process.exitCode ?? ExitCode.ok)
-    sayFailure(outputFailure(error).message)
-    process.exit(ExitCode.failed)
+class StandardOutput {
+  /** It is `closed` if its reader has left, as in `samsa topics | head`, and `failed` after any other error. */
+  state: 'open' | 'closed' | 'failed' = 'open'
+  #onLost: () => void = () => undefined
+  /** Resolves at the first write that fails. */
+  readonly lost = new Promise<void>((resolve) => {
+    this.#onLost = resolve
   })
+
+  watch(): void {
+    // A broker must outlive the reader of its log, and there is nowhere to report the failure.
+    process.stderr.on('error', () => undefined)
+    process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+      if (this.state !== 'open') return
+      this.state = isBrokenPipe(error) ? 'closed' : 'failed'
+      if (this.state === 'failed') sayFailure(`cannot write to standard output: ${error.message}`)
+      this.#onLost()
+    })
+  }
 }
 
-/** A reader that closes the pipe early, as in `samsa replay 7 | head`, is not a failure. */
-export function isBrokenPipe(error: NodeJS.ErrnoException): boolean {
-  return error.code === 'EPIPE'
-}
+export const standardOutput = new StandardOutput()
 
-export function outputFailure(error: Error): CommandError {
-  return operatingFailure(`cannot write to standard output: ${error.message}`, error)
+/** A parent that uses a socket as the pipe resets it if it leaves bytes unread. */
+function isBrokenPipe({ code }: NodeJS.ErrnoException): boolean {
+  return code === 'EPIPE' || code === 'ECONNRESET'
 }

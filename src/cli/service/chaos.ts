@@ -10,7 +10,7 @@ import type { ServiceTest } from '../../testing/live/rounds/service-test.ts'
 import { testService } from '../../testing/live/rounds/test-service.ts'
 import type { OutputOptions } from '../campaign/publish.ts'
 import { operatingFailure } from '../command-error.ts'
-import { ExitCode } from '../exit-codes.ts'
+import type { ExitCode } from '../exit-codes.ts'
 import { prepareOutputs } from '../outputs/prepare-outputs.ts'
 import { Interruption } from '../process/interruption.ts'
 import { CONSOLE_SIGNALS } from '../process/stop-requests.ts'
@@ -34,8 +34,6 @@ export async function chaos(command: Command, argv: readonly string[]): Promise<
   const suffix = test.shard === undefined ? '' : `-shard-${test.shard.index}-of-${test.shard.count}`
   const { report = `reports/chaos/service-${test.inputs[0] ?? test.outputs[0] ?? 'requests'}${suffix}` } = options
   const outputs = prepareOutputs(options, { defaultReport: report, reportParts: [LOG_FILE] })
-  // If the reader of the output leaves, the process exits at once. That must not look like a pass.
-  process.exitCode = ExitCode.failed
   const terminal = new Terminal(options.verbose)
   const commands = test.programs.map(
     ({ name, command: words }) =>
@@ -75,7 +73,7 @@ export async function interruptibly<T>(
   test: ServiceTest,
   audience: Omit<Audience, 'interrupted'>,
 ): Promise<T> {
-  const signals = ['SIGINT', 'SIGTERM', ...CONSOLE_SIGNALS] as const
+  const signals = [...new Set(['SIGINT', 'SIGTERM', 'SIGHUP', ...CONSOLE_SIGNALS] as const)]
   const interruption = new Interruption('stopping the service', { signals, repeatMs: 500 })
   try {
     return await run(test, { ...audience, interrupted: interruption.asked })

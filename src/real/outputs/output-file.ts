@@ -13,6 +13,8 @@ import {
   realpathSync,
   rmSync,
   statSync,
+  truncateSync,
+  unlinkSync,
   writeFileSync,
 } from 'node:fs'
 import { dirname, resolve } from 'node:path'
@@ -51,10 +53,16 @@ export function writeOutput(path: string, text: string, kind: OutputKind): void 
   }
 }
 
-/** Removes an earlier output, and leaves any other file. @throws */
+/** Removes an earlier output, and leaves any other file. A link to it stays, for the next output. @throws */
 export function removeOutput(path: string, kind: OutputKind): void {
   const stats = statsOf(path)
-  if (stats?.isFile() && isOwnOutput(path, Number(stats.size), kind)) rmSync(path)
+  if (!stats?.isFile() || standardStreamOf(stats) !== undefined || !isOwnOutput(path, Number(stats.size), kind)) return
+  try {
+    unlinkSync(realpathSync(path))
+  } catch {
+    // A file that is mounted into a container, or is in a read-only folder, can only be written.
+    truncateSync(path)
+  }
 }
 
 /** Opens files for writing without changing them. Those that it had to create exist until `end`. */

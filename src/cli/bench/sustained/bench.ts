@@ -1,4 +1,4 @@
-/** `samsa bench run` and `samsa bench capacity`. Ctrl-C and SIGTERM end the load, delete the topics, and leave a partial report. */
+/** `samsa bench run` and `samsa bench capacity`. Ctrl-C, SIGTERM and SIGHUP end the load, delete the topics, and leave a partial report. */
 
 import { runSustained } from '../../../bench/sustained/run-sustained.ts'
 import { secrets } from '../../../real/secrets/secrets.ts'
@@ -39,7 +39,7 @@ export async function benchSustained(
   const interruption = new Interruption(
     `deleting ${flags.topics === undefined ? 'the topics' : 'its own groups'} and writing the report`,
     {
-      signals: ['SIGINT', 'SIGTERM'],
+      signals: ['SIGINT', 'SIGTERM', 'SIGHUP'],
       repeatMs: 500,
     },
   )

@@ -56,7 +56,7 @@ export function boundsOf(options: ChosenCampaign, mutant: string | null): Bounds
   const seedsMin = needsAll ? cellsFrom(from, search) : 0
   const byDefault = minutes === undefined ? seedsByDefault(from, search) : undefined
   const seeds = options.seeds === undefined ? byDefault : Math.max(options.seeds, seedsMin)
-  return { ...common, from, seeds, seedsMin: Math.max(seedsMin, time === undefined ? 0 : 1) }
+  return { ...common, from, seeds, seedsMin: Math.max(seedsMin, 1) }
 }
 
 /** @throws {CommandError} */

@@ -3,7 +3,6 @@
  * process, so the command can leave its group first. Repeating the signal ends the process at once.
  */
 
-import { isBrokenPipe, outputFailure } from '../../process/standard-output.ts'
 import { type StopOptions, StopRequests } from '../../process/stop-requests.ts'
 
 export class RecordOutput {
@@ -16,25 +15,19 @@ export class RecordOutput {
   constructor(options: StopOptions) {
     this.#requests = new StopRequests(options)
     void this.#requests.asked.then(this.#stop)
-    // The write that failed reports the error.
-    process.stdout.on('error', () => undefined)
   }
 
   get isStopped(): boolean {
     return this.#isStopped
   }
 
-  /**
-   * Resolves with true once all bytes are written, or with false if the output was stopped. @throws {CommandError} on a
-   * write error.
-   */
+  /** Resolves with true once all bytes are written, or with false if the output was stopped or has failed. */
   write(bytes: Uint8Array): Promise<boolean> {
     if (this.#isStopped) return Promise.resolve(false)
-    return new Promise((resolve, reject) => {
+    return new Promise((resolve) => {
       this.#giveUp = () => resolve(false)
       process.stdout.write(bytes, (error) => {
         this.#giveUp = undefined
-        if (error && !isBrokenPipe(error)) return reject(outputFailure(error))
         if (error) this.#isStopped = true
         resolve(!error)
       })

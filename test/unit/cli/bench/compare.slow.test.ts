@@ -68,6 +68,7 @@ test('latencies without intervals fail only beyond the assumed noise', () => {
     compared(
       changed('latency', 'endToEnd', (value) => times(value, factor), released),
       released,
+      { threshold: 30 },
     ).code
   expect([slower(1.5), slower(3)]).toEqual([0, 10])
 })
@@ -133,6 +134,16 @@ test('a loss that the noise hides is named, with the loss that would have shown,
   expect(text).toMatch(/tail read +1 +0 +1 +40 % less.*Suspected: tail read is typically 15 % worse/s)
   const required = (threshold: number) => compared(noisy(0.85), noisy(1), { require: ['tail read'], threshold }).code
   expect([code, required(10), required(50)]).toEqual([0, 11, 0])
+})
+
+test.for([
+  ['produceRecords', 'produce'],
+  ['consumeRecords', 'catch-up read'],
+] as const)('a comparison that cannot decide the mean of %s is inconclusive', ([field, measure]) => {
+  const throughput = sample.throughput.map((row) => ({ ...row, [field]: { runs: [80, 90, 100, 120] } }))
+  const noisy = { ...sample, throughput }
+  expect(compared(noisy, noisy)).toEqual({ code: 11, text: expect.stringContaining(`Inconclusive: ${measure} may be`) })
+  expect(compared(noisy, noisy, { threshold: 50 }).code).toBe(0)
 })
 
 test('the docs quote the smallest losses that the sample could have shown', async () => {
