@@ -1,6 +1,7 @@
 /**
  * `samsa consume`: prints the records of a topic, one per line, and waits for new ones. As a group member it commits
- * what it has printed, and can subscribe to a pattern. Without a group it reads every partition.
+ * what it has printed, and can subscribe to a pattern. If the reader of its pipe leaves, it takes the last commits back.
+ * Without a group it reads every partition.
  */
 
 import type { TopicDescription } from '../../../client/admin.ts'
@@ -19,6 +20,7 @@ import type { StopOptions } from '../../process/stop-requests.ts'
 import { type BootstrapOptions, resultOf, withClient } from '../connection.ts'
 import { offsetsAt, type Place, partitionKey } from '../places.ts'
 import { loneReader, MemberReader, type Reader } from './readers.ts'
+import { RecentOutput } from './recent-output.ts'
 import { RecordOutput } from './record-output.ts'
 import { checkLineForm, type LineForm, linesOf } from './record-text.ts'
 import { ShareReader, startShareGroup } from './share-reader.ts'
@@ -72,14 +74,16 @@ export async function consume(topic: string | undefined, options: ConsumeOptions
   const read = async (client: Client): Promise<void> => {
     const reader =
       shareGroup !== undefined
-        ? new ShareReader(client, shareGroup, topic!, count)
+        ? new ShareReader(client, { groupId: shareGroup, topic: topic!, count, lingers: output.watchesReader })
         : membership === undefined
           ? loneReader(client, starts, options.isolationLevel)
           : new MemberReader(client, membership)
+    const recent = new RecentOutput()
     try {
-      await print(reader, output, { count, ends, printsLater: shareGroup !== undefined }, options)
+      await print(reader, { output, recent }, { count, ends, printsLater: shareGroup !== undefined }, options)
     } finally {
-      await reader.end()
+      await output.finish()
+      await reader.end(output.hasReaderLeft ? recent.starts() : [])
     }
   }
   await withClient(options, read, { defaultApiTimeoutMs: READING_TIMEOUT_MS })
@@ -89,7 +93,7 @@ export async function consume(topic: string | undefined, options: ConsumeOptions
 
 async function print(
   reader: Reader,
-  output: RecordOutput,
+  { output, recent }: { readonly output: RecordOutput; readonly recent: RecentOutput },
   { count, ends, printsLater }: Bounds,
   form: LineForm,
 ): Promise<void> {
@@ -104,7 +108,12 @@ async function print(
       if (wanted.length < left && isBelowEnd(record)) wanted.push(record)
       else others.push(record)
     }
-    if (wanted.length > 0 && !(await output.write(linesOf(wanted, form)))) return
+    if (wanted.length > 0) {
+      const lines = linesOf(wanted, form)
+      if (!(await output.write(lines))) return
+      if (output.watchesReader) recent.add(wanted, lines.length)
+    }
+    if (output.hasReaderLeft) return
     left -= wanted.length
     await reader.printed(others)
   }

@@ -8,6 +8,7 @@ import type { GroupConsumerOptions } from '../../../client/group/group-options.t
 import type { IsolationLevel } from '../../../client/options.ts'
 import type { Failure } from '../../../client/outcomes.ts'
 import type { EndOffset } from '../../../client/topic-partition.ts'
+import { abridged } from '../../../render/figures.ts'
 import { printable } from '../../../render/printable.ts'
 import { operatingFailure } from '../../command-error.ts'
 import { sayFailure } from '../../process/log-lines.ts'
@@ -21,11 +22,28 @@ export interface Reader {
   printed(except: readonly ConsumedRecord[]): Promise<void>
   /** Whether everything below these offsets that this reader is responsible for has been read. */
   hasReached(ends: readonly EndOffset[]): Promise<boolean>
-  /** Must be called after a failure too. */
-  end(): Promise<void>
+  /**
+   * Must be called after a failure too. The group gets the records from `unread` on again, although they were printed.
+   * @throws {CommandError} if that fails
+   */
+  end(unread: readonly EndOffset[]): Promise<void>
 }
 
 export const POLL_MS = 500
+
+/** Says that the group gets the last records again, unless there is a failure. @throws {CommandError} */
+export function reportReturn(unread: readonly EndOffset[], failure: Failure | undefined): void {
+  const places = unread.map(({ topic, partition, offset }) => `${topic}-${partition} at offset ${offset}`)
+  const from = printable(abridged(places, 10))
+  if (failure === undefined)
+    return sayFailure(
+      `the pipe was closed, so the group continues with ${from}; to read only some records, use --count`,
+    )
+  throw operatingFailure(
+    `the pipe was closed, and its reader may have missed the last records, but the group cannot be moved back: ${printable(failure.message)}. ` +
+      `To get them again, stop its members, and use samsa groups reset to go back to ${from}`,
+  )
+}
 
 /** Reads these partitions, and commits nothing. */
 export function loneReader(client: Client, starts: readonly Assignment[], isolationLevel: IsolationLevel): Reader {
@@ -104,10 +122,23 @@ export class MemberReader implements Reader {
     return this.#wasIdle && member.generation >= 0 && (await this.#hasGroupReached(ends))
   }
 
-  async end(): Promise<void> {
+  async end(unread: readonly EndOffset[]): Promise<void> {
+    if (unread.length > 0) return reportReturn(unread, await this.#leaveAt(unread))
     await this.#member.leave()
     if (this.#refusal === undefined) return
     sayFailure(`the group may read the last records again: ${printable(this.#refusal.message)}`)
+  }
+
+  /** A member can commit only the partitions that it still owns. The others can be set once the group is empty. */
+  async #leaveAt(offsets: readonly EndOffset[]): Promise<Failure | undefined> {
+    const assigned = new Set(this.#member.assignment.map(partitionKey))
+    const own = offsets.filter((each) => assigned.has(partitionKey(each)))
+    const isCommitted = own.length > 0 && (await this.#member.commit(own)).kind === 'ok'
+    await this.#member.leave()
+    const rest = isCommitted ? offsets.filter((each) => !own.includes(each)) : offsets
+    if (rest.length === 0) return undefined
+    const outcome = await this.#client.setCommittedOffsets(this.#groupId, rest)
+    return outcome.kind === 'failed' ? outcome : undefined
   }
 
   async #errorOf(failure: Failure): Promise<Error> {

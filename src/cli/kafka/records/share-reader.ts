@@ -2,6 +2,7 @@
 
 import type { Client } from '../../../client/client.ts'
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
+import type { Failure } from '../../../client/outcomes.ts'
 import type { ShareRecord } from '../../../client/share/acquired-records.ts'
 import type { ShareConsumer } from '../../../client/share/share-consumer.ts'
 import type { EndOffset, TopicPartition } from '../../../client/topic-partition.ts'
@@ -10,7 +11,7 @@ import { operatingFailure } from '../../command-error.ts'
 import { sayFailure } from '../../process/log-lines.ts'
 import { failed, resultOf } from '../connection.ts'
 import { offsetsAt, type Place, partitionKey } from '../places.ts'
-import { POLL_MS, type Reader } from './readers.ts'
+import { POLL_MS, type Reader, reportReturn } from './readers.ts'
 
 const POLL_RECORDS_MAX = 500
 
@@ -36,14 +37,27 @@ export async function startShareGroup(
   if (outcome.kind === 'failed' && outcome.error !== 'NON_EMPTY_GROUP') throw failed(outcome)
 }
 
+interface ShareReading {
+  readonly groupId: string
+  readonly topic: string
+  /** A fetch acquires at most this many records, because one that is not printed still uses up a delivery. */
+  readonly count: number
+  /** Whether printed records are accepted only after the next poll. While the group has other members, that cannot be taken back. */
+  readonly lingers: boolean
+}
+
 export class ShareReader implements Reader {
   readonly #client: Client
   readonly #groupId: string
   readonly #member: ShareConsumer
+  readonly #lingers: boolean
   #polled: readonly ShareRecord[] = []
+  /** Printed, but not yet accepted. */
+  #lingering: readonly ShareRecord[] = []
+  #hasAccepted = false
 
-  /** A fetch acquires at most `count` records, because one that is not printed still uses up a delivery. */
-  constructor(client: Client, groupId: string, topic: string, count: number) {
+  constructor(client: Client, { groupId, topic, count, lingers }: ShareReading) {
+    this.#lingers = lingers
     this.#client = client
     this.#groupId = groupId
     const maxPollRecords = Math.max(1, Math.min(count, POLL_RECORDS_MAX))
@@ -59,9 +73,8 @@ export class ShareReader implements Reader {
 
   async printed(except: readonly ConsumedRecord[]): Promise<void> {
     const printed = this.#polled.filter((record) => !except.includes(record))
-    const outcomes = await Promise.all(printed.map((record) => this.#member.acknowledge(record)))
-    const failure = outcomes.find((outcome) => outcome.kind === 'failed')
-    if (failure !== undefined) sayFailure(`the group may read the last records again: ${printable(failure.message)}`)
+    await this.#accept(this.#lingers ? this.#lingering : printed)
+    if (this.#lingers) this.#lingering = printed
   }
 
   /** Any record can come to this member, so the whole group must have finished. */
@@ -76,7 +89,30 @@ export class ShareReader implements Reader {
     })
   }
 
-  end(): Promise<void> {
-    return this.#member.leave()
+  /** Leaving releases the records that were not accepted. */
+  async end(unread: readonly EndOffset[]): Promise<void> {
+    if (unread.length === 0) await this.#accept(this.#lingering)
+    await this.#member.leave()
+    if (unread.length > 0) reportReturn(unread, this.#hasAccepted ? await this.#moveBack(unread) : undefined)
+  }
+
+  async #accept(records: readonly ShareRecord[]): Promise<void> {
+    this.#hasAccepted ||= records.length > 0
+    const outcomes = await Promise.all(records.map((record) => this.#member.acknowledge(record)))
+    const failure = outcomes.find((outcome) => outcome.kind === 'failed')
+    if (failure !== undefined) sayFailure(`the group may read the last records again: ${printable(failure.message)}`)
+  }
+
+  /** A start offset is never raised, because earlier records may still be unfinished. */
+  async #moveBack(unread: readonly EndOffset[]): Promise<Failure | undefined> {
+    const current = await this.#client.shareGroupOffsets(this.#groupId)
+    if (current.kind === 'failed') return current
+    const starts = new Map(current.value.map((at) => [partitionKey(at), at.offset]))
+    const offsets = unread.map((at) => ({
+      ...at,
+      offset: Math.min(at.offset, starts.get(partitionKey(at)) ?? at.offset),
+    }))
+    const outcome = await this.#client.setShareGroupOffsets(this.#groupId, offsets)
+    return outcome.kind === 'failed' ? outcome : undefined
   }
 }
