@@ -187,7 +187,7 @@ export class Client {
     return this.#traced(lookUpOffsets(this.#services, partitions, at, isolationLevel))
   }
 
-  /** All consumer groups and share groups, sorted by name. Fails if any broker does not respond. */
+  /** The consumer groups and share groups that the live brokers serve, sorted by name. Fails if one of them does not respond. */
   groups(): Promise<Outcome<readonly GroupListing[]>> {
     return this.#traced(listGroups(this.#services))
   }

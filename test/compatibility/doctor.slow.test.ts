@@ -65,11 +65,13 @@ describe.skipIf(apacheKafka === undefined)(
       ])
       const [, inside] = await examine(ports.get('INSIDE')!)
       expect(inside).toMatch(/^wrong .*advertises broker:29092; this machine cannot resolve the name "broker"; set adv/)
-      expect(await examine(ports.get('LOGIN')!)).toEqual([expect.stringMatching(/^note .*log in with SASL \(PLAIN\);/)])
+      expect(await examine(ports.get('LOGIN')!)).toEqual([
+        expect.stringMatching(/^wrong .*log in with SASL \(PLAIN\);/),
+      ])
       const [secure, ...behind] = await examine(ports.get('SECURE')!)
       expect(secure).toMatch(/^note .*with TLS and a certificate that this machine does not trust/)
       expect(behind.every((line) => line.startsWith('ok '))).toBe(true)
-      expect(await examine(ports.get('MUTUAL')!)).toEqual([expect.stringMatching(/^note .*it expects TLS, /)])
+      expect(await examine(ports.get('MUTUAL')!)).toEqual([expect.stringMatching(/^wrong .*it expects TLS, /)])
       expect(await examine(apache.port + 1000)).toEqual([expect.stringMatching(/^wrong .*the port of a controller/)])
       await apache.end('SIGTERM')
     }, 300_000)

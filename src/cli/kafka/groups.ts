@@ -12,6 +12,7 @@ import { type BootstrapOptions, failed, resultOf, withClient } from './connectio
 import { knownOffsets } from './partition-offsets.ts'
 import { offsetsAt, type Place, partitionKey } from './places.ts'
 import { type FormatOptions, printRows } from './rows.ts'
+import { groupListing } from './whole-list.ts'
 
 export interface GroupsOptions extends BootstrapOptions, FormatOptions {}
 
@@ -32,10 +33,10 @@ interface Group extends GroupDescription {
 /** How many groups are described concurrently. */
 const GROUPS_AT_ONCE = 50
 
-/** A group that cannot be described still gets a row. The command then fails with the first such error. */
+/** A group that cannot be described still gets a row. The command then fails, as it does if the list is not whole. */
 export function listGroups(options: GroupsOptions): Promise<ExitCode> {
   return withClient(options, async (client) => {
-    const listed = resultOf(await client.groups())
+    const { listed, gap } = await groupListing(client)
     const outcomes: Outcome<Group>[] = []
     for (let from = 0; from < listed.length; from += GROUPS_AT_ONCE) {
       const some = listed.slice(from, from + GROUPS_AT_ONCE)
@@ -60,6 +61,7 @@ export function listGroups(options: GroupsOptions): Promise<ExitCode> {
     const headings = { group: 'GROUP', state: 'STATE', members: 'MEMBERS', behind: 'BEHIND' }
     if (listed.some(({ type }) => type !== undefined)) printRows(options, { ...headings, type: 'TYPE' }, rows)
     else printRows(options, headings, rows)
+    if (gap !== undefined) throw gap
     const failure = outcomes.find((outcome) => outcome.kind === 'failed')
     if (failure !== undefined) throw failed(failure)
     return ExitCode.ok

@@ -5,12 +5,11 @@
  * no coordinator lists its partition, and it is open both before and after the coordinators are asked. Its age does not matter.
  */
 
-import { internalTopics } from '../../broker/coordinator/internal-topics.ts'
 import type { Client } from '../../client/client.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
-import { operatingFailure } from '../command-error.ts'
 import { resultOf } from './connection.ts'
 import { partitionKey } from './places.ts'
+import { transactionListing } from './whole-list.ts'
 
 /** A transaction as one partition knows it. */
 export interface OpenTransaction extends TopicPartition {
@@ -58,30 +57,14 @@ function openIn(client: Client, partitions: readonly TopicPartition[]): Promise<
 
 /** The transactional ids, by partition and producer id. */
 async function ownersOf(client: Client, producerIds: number[]): Promise<ReadonlyMap<string, string>> {
-  const coordinators = await coordinatorsOf(client)
-  const listed = resultOf(await client.transactions({ producerIds }))
-  // Brokers list only the ids that they coordinate, so an id that moves between two of them can be missed.
-  if (coordinators !== (await coordinatorsOf(client))) {
-    throw operatingFailure('a transaction coordinator has moved during the search; try again')
-  }
+  const { listed, gap } = await transactionListing(client, { producerIds })
+  // A transaction that the list lacks would seem to be hanging.
+  if (gap !== undefined) throw gap
   const owned = await gather(listed, async ({ transactionalId, producerId }) => {
     const { partitions } = resultOf(await client.describeTransaction(transactionalId))
     return partitions.map((each) => [`${partitionKey(each)}/${producerId}`, transactionalId] as const)
   })
   return new Map(owned)
-}
-
-/** The leaders of the coordinators' topic, as text to compare. @throws {CommandError} if a partition has none */
-async function coordinatorsOf(client: Client): Promise<string> {
-  const { name } = internalTopics.transactions
-  const partitions = resultOf(await client.describeTopics()).find((topic) => topic.name === name)?.partitions ?? []
-  const offline = partitions.find(({ leader }) => leader < 0)
-  if (offline !== undefined) {
-    throw operatingFailure(
-      `${name}-${offline.partition} has no leader, so its transactions would seem to be hanging; start its brokers first`,
-    )
-  }
-  return partitions.map(({ leader, leaderEpoch }) => `${leader}@${leaderEpoch}`).join()
 }
 
 async function gather<Item, Result>(

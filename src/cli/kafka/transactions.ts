@@ -8,6 +8,7 @@ import { ExitCode } from '../exit-codes.ts'
 import { type BootstrapOptions, resultOf, withClient } from './connection.ts'
 import { findOpenTransactions } from './open-transactions.ts'
 import { type FormatOptions, printRows } from './rows.ts'
+import { transactionListing } from './whole-list.ts'
 
 export interface ListTransactionsOptions extends BootstrapOptions, FormatOptions {
   readonly open?: boolean
@@ -30,8 +31,9 @@ const HEADINGS = { transactionalId: 'TRANSACTIONAL ID', state: 'STATE', producer
 
 export function listTransactions(options: ListTransactionsOptions): Promise<ExitCode> {
   return withClient(options, async (client) => {
-    const listed = resultOf(await client.transactions(options.open === true ? { states: OPEN_STATES } : {}))
+    const { listed, gap } = await transactionListing(client, options.open === true ? { states: OPEN_STATES } : {})
     printRows(options, { ...HEADINGS, coordinator: 'COORDINATOR' }, listed)
+    if (gap !== undefined) throw gap
     return ExitCode.ok
   })
 }

@@ -5,6 +5,7 @@ import type { Address } from '../../world/network.ts'
 import { checkAdvertised } from './advertised.ts'
 import { checkController, checkFencedBrokers, checkPartitions } from './cluster-health.ts'
 import type { Surroundings } from './conversation.ts'
+import { checkCoordinators } from './coordinators.ts'
 import type { Finding } from './finding.ts'
 import { identifyListener, type OpenBroker } from './listener.ts'
 
@@ -12,15 +13,23 @@ export async function checkCluster(address: Address, around: Surroundings): Prom
   const check = endpointOf(address)
   const found = await identifyListener(address, around)
   if (found.kind === 'other') {
-    const { isBroker, problem: message, next } = found
-    return [{ check, result: isBroker ? 'note' : 'wrong', message, next }]
+    return [{ check, result: 'wrong', message: found.problem, next: found.next }]
   }
   try {
     // The controller is checked last. Without one, the broker delays that response, and all later ones on the
     // connection.
     const health = async () => [...(await checkPartitions(found)), ...(await checkController(found))]
-    const [advertised, state] = await Promise.all([checkAdvertised(address, found, around), health()])
-    return [bootstrapFinding(check, found, around), ...advertised, ...checkFencedBrokers(found.cluster), ...state]
+    const [advertised, ...state] = await Promise.all([
+      checkAdvertised(address, found, around),
+      health(),
+      checkCoordinators(found, around),
+    ])
+    return [
+      bootstrapFinding(check, found, around),
+      ...advertised,
+      ...checkFencedBrokers(found.cluster),
+      ...state.flat(),
+    ]
   } finally {
     found.conversation.close()
   }

@@ -98,9 +98,11 @@ export async function checkPartitions(broker: OpenBroker): Promise<readonly Find
   const needed = await replicasNeeded(broker)
   const check = 'partitions'
   const leaderless = partitions.filter(({ leaderId }) => leaderId < 0)
-  const short = partitions.filter(
-    ({ topic, leaderId, isrNodes }) => leaderId >= 0 && isrNodes.length < (needed?.get(topic) ?? 0),
-  )
+  // Since Kafka 3.7, the minimum is capped at the number of replicas, so a full ISR is always enough.
+  const lagging = partitions.filter((each) => each.leaderId >= 0 && each.isrNodes.length < each.replicaNodes.length)
+  const short = lagging.filter(({ topic, isrNodes }) => isrNodes.length < (needed.get(topic) ?? 0))
+  const unknown = lagging.filter(({ topic }) => !needed.has(topic))
+  const underReplicated = lagging.filter(({ topic, isrNodes }) => isrNodes.length >= (needed.get(topic) ?? Infinity))
   const findings: Finding[] = []
   if (leaderless.length > 0) {
     const next = 'clients cannot read or write them; start the brokers that hold their replicas'
@@ -111,17 +113,14 @@ export async function checkPartitions(broker: OpenBroker): Promise<readonly Find
     const message = `${listOf(short)} with fewer replicas in sync than min.insync.replicas`
     findings.push({ check, result: 'wrong', message, next })
   }
-  const underReplicated = partitions.filter(
-    ({ topic, leaderId, isrNodes, replicaNodes }) =>
-      leaderId >= 0 && isrNodes.length < replicaNodes.length && isrNodes.length >= (needed?.get(topic) ?? 0),
-  )
   if (underReplicated.length > 0) {
     const next = 'a broker is down or still catching up'
     findings.push({ check, result: 'note', message: `${listOf(underReplicated)} with a replica out of sync`, next })
   }
-  if (needed === undefined) {
-    const message = 'the broker does not report min.insync.replicas, so it was not checked'
-    findings.push({ check, result: 'note', message })
+  if (unknown.length > 0) {
+    const message = `${listOf(unknown)} with a replica out of sync, whose min.insync.replicas the broker does not report`
+    const next = 'writes with acks=all may be refused; start the missing brokers, or allow this user DescribeConfigs'
+    findings.push({ check, result: 'wrong', message, next })
   }
   if (findings.length > 0) return findings
   if (partitions.length === 0) return [{ check, result: 'ok', message: 'there are none yet' }]
@@ -129,12 +128,11 @@ export async function checkPartitions(broker: OpenBroker): Promise<readonly Find
   return [{ check, result: 'ok', message: `${all}; the metadata lists a leader and a full ISR for each` }]
 }
 
-/** Returns `min.insync.replicas` by topic, or undefined if the broker does not report it. */
-async function replicasNeeded(broker: OpenBroker): Promise<ReadonlyMap<string, number> | undefined> {
+/** Returns `min.insync.replicas` for the topics for which the broker reports it. */
+async function replicasNeeded(broker: OpenBroker): Promise<ReadonlyMap<string, number>> {
   const version = sharedVersion(broker.versions, apis.describeConfigs)
   const names = broker.cluster.topics.flatMap(({ name }) => name ?? [])
-  if (names.length === 0) return new Map()
-  if (version === undefined) return undefined
+  if (names.length === 0 || version === undefined) return new Map()
   const configurationKeys = ['min.insync.replicas']
   const resources = names.map((resourceName) => ({
     resourceType: CONFIG_RESOURCE.topic,
@@ -145,18 +143,19 @@ async function replicasNeeded(broker: OpenBroker): Promise<ReadonlyMap<string, n
   const reported = response?.results.filter(
     (result) => result.errorCode === errorCode.NONE && result.configs.length > 0,
   )
-  if (reported === undefined || reported.length === 0) return undefined
-  return new Map(reported.map(({ resourceName, configs }) => [resourceName, Number(configs[0]!.value)]))
+  return new Map(reported?.map(({ resourceName, configs }) => [resourceName, Number(configs[0]!.value)]))
 }
 
 const NAMES_MAX = 3
 
-function listOf(partitions: readonly { readonly topic: string; readonly partitionIndex: number }[]): string {
+/** Such as `2 (orders-0, orders-1)`. */
+export function listOf(partitions: readonly { readonly topic: string; readonly partitionIndex: number }[]): string {
   const names = partitions.slice(0, NAMES_MAX).map(({ topic, partitionIndex }) => `${topic}-${partitionIndex}`)
   const left = partitions.length - names.length
   return `${partitions.length} (${names.join(', ')}${left > 0 ? ` and ${left} more` : ''})`
 }
 
-function orNothing(error: unknown): undefined {
+/** @throws any error but the lack of a response */
+export function orNothing(error: unknown): undefined {
   if (!(error instanceof NoResponse)) throw error
 }

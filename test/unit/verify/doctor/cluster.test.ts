@@ -94,7 +94,7 @@ describe('a port that does not serve plaintext clients', () => {
   test('with TLS that refuses the handshake gets advice about the keystore', async () => {
     const port = await listen(createTlsServer({}))
     const findings = await examine(port)
-    expect(findings.map(lineOf)).toEqual([expect.stringMatching(/^note .* it expects TLS, .*keystore/)])
+    expect(findings.map(lineOf)).toEqual([expect.stringMatching(/^wrong .* it expects TLS, .*keystore/)])
   })
 
   test.each([
@@ -102,7 +102,7 @@ describe('a port that does not serve plaintext clients', () => {
     [['PLAIN'], 'SASL_SSL', { tls: selfSigned() }],
   ])('requires clients to log in: %j', async (sasl, protocol, more) => {
     const findings = await examine(await broker({ sasl, ...more }))
-    expect(findings.map(lineOf)).toEqual([expect.stringMatching(/^note .* log in with SASL/)])
+    expect(findings.map(lineOf)).toEqual([expect.stringMatching(/^wrong .* log in with SASL/)])
     expect(findings.map(lineOf).join()).toContain(`(${sasl.join(', ')}); set security.protocol=${protocol} `)
   })
 
@@ -183,6 +183,22 @@ describe('an unhealthy cluster', () => {
       expect.stringContaining(`${advice}, and the cluster still lists it as the leader of 1 partition`),
     ])
     expect(lines[0]).not.toContain('advertised.listeners')
+  })
+
+  test('is not blamed for a minimum above the number of replicas, which the broker caps', async () => {
+    const topics = [{ errorCode: 0, name: 'orders', partitions: [partition(0, 1, [1, 2])] }]
+    expect(await wrongs(await broker({ cluster: (own) => ({ ...alone(own), topics }), minInsyncReplicas: 3 }))).toEqual(
+      [],
+    )
+  })
+
+  test('does not pass if a replica is out of sync and its minimum is unknown', async () => {
+    const topics = [{ errorCode: 0, name: 'orders', partitions: [partition(0, 1, [1])] }]
+    const port = await broker({
+      cluster: (own) => ({ ...alone(own), topics }),
+      apis: [apis.apiVersions, apis.metadata],
+    })
+    expect(await wrongs(port)).toEqual([expect.stringContaining('writes with acks=all may be refused')])
   })
 
   test('has a fenced broker, whose replicas are out of sync', async () => {
