@@ -12,8 +12,8 @@ const TRIES_PER_PARTITION = 100
 export function probeIds(partitions: number, keyOf = (id: string) => id): ReadonlyMap<number, string> {
   const ids = new Map<number, string>()
   for (let tried = 0; ids.size < partitions && tried < partitions * TRIES_PER_PARTITION; tried++) {
-    // Java's hash spreads the first characters best.
-    const id = `${tried.toString(36)}-samsa-probe`
+    // The hashes of consecutive numbers would miss some partitions.
+    const id = `samsa-probe-${(Math.imul(tried, 0x9e37_79b1) >>> 0).toString(36)}`
     ids.set(partitionOfId(keyOf(id), partitions), id)
   }
   return ids

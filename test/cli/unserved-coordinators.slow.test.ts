@@ -1,13 +1,17 @@
 /** A list of groups or transactions that lacks those of a coordinator says so, and `samsa doctor` finds the cause. */
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { expect, onTestFinished, test } from 'vitest'
+import { afterEach, expect, test } from 'vitest'
+import { partitionOfId } from '../../src/broker/coordinator/partition-of-id.ts'
 import type { Cluster } from '../../src/cluster/cluster.ts'
 import { startCluster } from '../../src/cluster/start-cluster.ts'
-import { probeIds } from '../../src/verify/probe-ids.ts'
 import { samsaInTests } from '../support/processes/samsa.ts'
 
 const { run, path } = samsaInTests()
+let running: Cluster | undefined
+// It must stop before its folder is removed.
+afterEach(() => running?.close())
+
 const TOPICS = {
   'offsets.topic': '__consumer_offsets',
   'transaction.state.log': '__transaction_state',
@@ -21,14 +25,12 @@ const settings = Object.fromEntries(
   ]),
 )
 /** Their state is in partition 0 and in partition 1. */
-const ids = [0, 1].map((partition) =>
-  [...probeIds(2, (id) => `x${id}`)].map(([at, id]) => (at === partition ? `x${id}` : '')).join(''),
-)
+const ids = [0, 1].map((partition) => ['shop-a', 'shop-b'].find((id) => partitionOfId(id, 2) === partition)!)
 
 async function clusterWithState(brokers: number): Promise<Cluster> {
   const topics = { orders: { partitions: 4, replicationFactor: brokers } }
   const cluster = await startCluster({ brokers, directory: path('data'), settings, topics })
-  onTestFinished(() => cluster.close())
+  running = cluster
   const client = cluster.client()
   const offsets = [0, 1, 2, 3].map((partition) => ({ topic: 'orders', partition, offset: 0 }))
   for (const id of ids) {

@@ -1,5 +1,6 @@
 import type { Command } from 'commander'
 import { expect, test } from 'vitest'
+import { boundsOf } from '../../../src/cli/campaign/running/bounds.ts'
 import { samsaProgram } from '../../../src/cli/program.ts'
 import { givesVerdict, nameOf } from '../../../src/cli/verdict-commands.ts'
 import { runsWithVerdict, withoutVerdict } from './runs.ts'
@@ -30,4 +31,10 @@ test('every command is listed with or without a verdict', () => {
 test('exactly the commands with a verdict are guarded', () => {
   expect(judging.filter((command) => !givesVerdict(command)).map(nameOf)).toEqual([])
   expect(others.filter(givesVerdict).map(nameOf)).toEqual([])
+})
+
+test('no time limit ends a campaign before its first seed', () => {
+  expect(
+    boundsOf({ from: 1, jobs: 1, minutes: 1e-9, topology: undefined, onRunHash: () => undefined }, null).seedsMin,
+  ).toBe(1)
 })

@@ -98,11 +98,11 @@ test('a failure keeps its exit code and its report if the reader leaves after th
   expect(read('out.json')).toContain('"verdict": "caught"')
 })
 
-test('a pass is a pass without standard error, and no time limit lets it try nothing', async () => {
-  const samsa = start(['chaos', '--minutes', '0.00000001', '--jobs', '1', '--brokers', '1', '--json', 'out.json'])
+test('a pass is a pass without standard error', async () => {
+  const samsa = start(['properties', 'log-producers', '--rounds', '1', '--jobs', '1', '--json', 'out.json'])
   samsa.child.stderr!.destroy()
   expect((await samsa.ended).code).toBe(0)
-  expect(JSON.parse(read('out.json')).seeds).toBeGreaterThan(0)
+  expect(read('out.json')).toContain('"verdict": "passed"')
 })
 
 test('a command whose event loop runs empty says so, and fails', async () => {
