@@ -3,6 +3,7 @@
  * no leader, or that its leader could not load, and no request asks for a partition itself.
  */
 
+import { createHash } from 'node:crypto'
 import { partitionOfId } from '../broker/coordinator/partition-of-id.ts'
 
 /** Each try finds a given partition with a chance of one in their number. */
@@ -12,8 +13,8 @@ const TRIES_PER_PARTITION = 100
 export function probeIds(partitions: number, keyOf = (id: string) => id): ReadonlyMap<number, string> {
   const ids = new Map<number, string>()
   for (let tried = 0; ids.size < partitions && tried < partitions * TRIES_PER_PARTITION; tried++) {
-    // The hashes of consecutive numbers would miss some partitions.
-    const id = `samsa-probe-${(Math.imul(tried, 0x9e37_79b1) >>> 0).toString(36)}`
+    // Java's hashes of similar ids would miss some partitions.
+    const id = `samsa-probe-${createHash('sha256').update(String(tried)).digest('base64url').slice(0, 20)}`
     ids.set(partitionOfId(keyOf(id), partitions), id)
   }
   return ids
