@@ -44,7 +44,10 @@ async function begin({ args, outputs, files, before }: Run, mishap?: string): Pr
     writeFileSync(path(name), text)
   const words = args.map((word) => (word === 'BROKER' ? cluster.bootstrap[0]! : word))
   const named = outputs.flatMap((option) => [option, placeOf(option)])
-  const env = mishap && { MISHAP: mishap, NODE_OPTIONS: `--require ${JSON.stringify(beside('../programs/mishap.cjs'))}` }
+  const env = mishap && {
+    MISHAP: mishap,
+    NODE_OPTIONS: `--require ${JSON.stringify(beside('../programs/mishap.cjs'))}`,
+  }
   return start(words.toSpliced(words.includes('--') ? words.indexOf('--') : words.length, 0, ...named), env || {})
 }
 

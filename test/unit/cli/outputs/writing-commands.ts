@@ -70,6 +70,7 @@ export const inputs = [
     '--extension',
     '--accepted',
     '--roster',
+    '--allow-read',
     '--services',
     '--setup',
     '--sample',
