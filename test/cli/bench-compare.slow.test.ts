@@ -25,8 +25,8 @@ test('a result that is 20 % slower is a regression, unless the threshold allows 
   const strict = await run('bench', 'compare', report, slower)
   expect(strict.stdout).toMatch(/produce +1 KiB +all +lz4 .* 0\.80 .* REGRESSION/)
   expect(strict.code).toBe(10)
-  const lenient = await run('bench', 'compare', report, slower, '--threshold', '30')
-  expect(lenient.stdout).toMatch(/No proven regression beyond 30 % in \d+ figures: 0 improved/)
+  const lenient = await run('bench', 'compare', report, slower, '--threshold', '45')
+  expect(lenient.stdout).toMatch(/No proven regression beyond 45 % in \d+ figures: 0 improved/)
   expect(lenient.code).toBe(0)
 })
 

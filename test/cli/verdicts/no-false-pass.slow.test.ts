@@ -1,6 +1,6 @@
 /** With a closed pipe, a signal or an undecided result, no command exits with 0, writes a pass, or leaves an earlier one. */
 
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
@@ -108,13 +108,14 @@ test('a pass is a pass without standard error', async () => {
   expect(read('out.json')).toContain('"verdict": "passed"')
 })
 
-test('a command whose event loop runs empty says so, and fails', async () => {
-  // The workers never get their work, and keep nothing alive.
-  const stall =
-    "require('node:worker_threads').Worker.prototype.postMessage = function () { setImmediate(() => this.unref()) }"
-  writeFileSync(path('stall.cjs'), stall)
-  const ended = await start(['chaos', '--seeds', '1'], { NODE_OPTIONS: '--require ./stall.cjs' }).ended
-  expect(ended).toMatchObject({ code: 1, stderr: expect.stringContaining('ended without a verdict') })
+test.for(['await', 'void'])('an event loop that runs empty is no pass, with `%s` before the work', (keyword) => {
+  const program = `
+    import { exitGuard } from '${new URL('../../../dist/cli/process/exit-guard.js', import.meta.url)}'
+    exitGuard.watch()
+    exitGuard.expectVerdict({ keepsResults: false })
+    ${keyword} new Promise(() => undefined).then(() => exitGuard.done(0))`
+  const ended = spawnSync(process.execPath, ['--input-type=module', '--eval', program], { encoding: 'utf8' })
+  expect(ended).toMatchObject({ status: 1, stderr: expect.stringContaining('ended without a verdict') })
 })
 
 test('a command without a verdict finishes its work after its reader has left', async () => {
