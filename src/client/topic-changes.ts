@@ -1,21 +1,23 @@
 /**
- * Admin calls for existing topics: deleting them, adding partitions, and changing or reading their configuration.
+ * Admin calls for existing topics: deleting them, adding partitions, electing leaders, and changing or reading their configuration.
  *
  * Requests go to any broker, which forwards changes to the controller. The response has a separate outcome for each
  * topic.
  */
 
 import { apis } from '../protocol/apis.ts'
-import { CONFIG_OPERATION, CONFIG_RESOURCE } from '../protocol/constants.ts'
+import { CONFIG_OPERATION, CONFIG_RESOURCE, ELECTION_TYPE } from '../protocol/constants.ts'
 import { errorCode } from '../protocol/errors.ts'
 import type { DeleteTopicsResponse } from '../protocol/messages/20-delete-topics.ts'
 import type { DescribeConfigsResponse } from '../protocol/messages/32-describe-configs.ts'
 import type { CreatePartitionsResponse } from '../protocol/messages/37-create-partitions.ts'
+import type { ElectLeadersResponse } from '../protocol/messages/43-elect-leaders.ts'
 import type { IncrementalAlterConfigsResponse } from '../protocol/messages/44-incremental-alter-configs.ts'
 import { promised } from '../world/promises.ts'
 import { callApi } from './api-call.ts'
 import { afterIndefinite, type Failure, failureOfCode, type Outcome } from './outcomes.ts'
 import type { Services } from './services.ts'
+import type { TopicPartition } from './topic-partition.ts'
 
 /** The outcome of changing one topic. */
 export type ChangeOutcome = { readonly kind: 'changed'; readonly name: string } | (Failure & { readonly name: string })
@@ -60,6 +62,28 @@ export function createPartitions(services: Services, name: string, count: number
   return promised(world.promises, (done) =>
     callApi(services, call, (failure, response, isUnknown) =>
       done(undefined, outcomeOf(name, 'adding partitions to topic', response?.results[0], failure, isUnknown)),
+    ),
+  )
+}
+
+/** Fails with ELECTION_NOT_NEEDED if the preferred replica leads already, or for an unclean election if any does (KIP-460). */
+export function electLeader(
+  services: Services,
+  { topic, partition }: TopicPartition,
+  type: keyof typeof ELECTION_TYPE,
+): Promise<ChangeOutcome> {
+  const topicPartitions = [{ topic, partitions: [partition] }]
+  const answerOf = ({ errorCode: code, replicaElectionResults }: ElectLeadersResponse) =>
+    code === errorCode.NONE ? replicaElectionResults[0]?.partitionResult[0] : { errorCode: code, errorMessage: null }
+  const call = {
+    api: apis.electLeaders,
+    body: { electionType: ELECTION_TYPE[type], topicPartitions, timeoutMs: services.settings.requestTimeoutMs },
+    isFinal: (response: ElectLeadersResponse): boolean => answerOf(response)?.errorCode !== errorCode.NOT_CONTROLLER,
+  }
+  const what = `electing a leader for partition ${partition} of topic`
+  return promised(services.world.promises, (done) =>
+    callApi(services, call, (failure, response, isUnknown) =>
+      done(undefined, outcomeOf(topic, what, response && answerOf(response), failure, isUnknown)),
     ),
   )
 }

@@ -9,6 +9,7 @@ import { exportFormat, hostsAndPorts, integerIn, keyValue } from '../option-valu
 import { STOP_ON_EOF } from '../process/stop-requests.ts'
 import type { BootstrapOptions } from './connection.ts'
 import type { GroupsOptions, ResetGroupOptions } from './groups.ts'
+import type { DeleteRecordsOptions, ElectOptions } from './partition-repairs.ts'
 import type { Place } from './places.ts'
 import type { ConsumeOptions } from './records/consume.ts'
 import type { ProduceOptions } from './records/produce.ts'
@@ -22,6 +23,7 @@ type Done = (code: ExitCode) => void
 const NAME_BYTES_MAX = 32_767
 
 const partition = integerIn(0, 2_147_483_647)
+const offset = integerIn(0, Number.MAX_SAFE_INTEGER)
 const count = integerIn(1, Number.MAX_SAFE_INTEGER)
 
 const PLACES = 'beginning (or earliest), end (or latest), an offset, or a time such as 2026-01-31T12:00Z'
@@ -97,6 +99,25 @@ function addTopics(topics: Command, done: Done): void {
     .addArgument(nameArgument('<topic>'))
     .action(async (name: string, options: BootstrapOptions) =>
       done(await (await import('./topics.ts')).deleteTopic(name, options)),
+    )
+  addPartitionRepairs(topics, done)
+}
+
+function addPartitionRepairs(topics: Command, done: Done): void {
+  withRows(brokerCommand(topics, 'delete-records', 'delete the records of a partition below an offset'))
+    .addArgument(nameArgument('<topic>'))
+    .requiredOption('--partition <n>', 'the partition', partition)
+    .requiredOption('--below <offset>', 'the first offset to keep', offset)
+    .option('--compacted', 'delete them from a compacted topic too; this changes its settings, and then restores them')
+    .action(async (name: string, options: DeleteRecordsOptions) =>
+      done(await (await import('./partition-repairs.ts')).deleteRecords(name, options)),
+    )
+  brokerCommand(topics, 'elect', "make a partition's first replica its leader, if that is in sync")
+    .addArgument(nameArgument('<topic>'))
+    .requiredOption('--partition <n>', 'the partition', partition)
+    .option('--unclean', 'instead, if there is no leader, elect a replica that is out of sync; records may be lost')
+    .action(async (name: string, options: ElectOptions) =>
+      done(await (await import('./partition-repairs.ts')).electLeader(name, options)),
     )
 }
 
@@ -182,6 +203,7 @@ function addGroups(groups: Command, done: Done): void {
   withRows(brokerCommand(groups, 'reset', 'reset the offsets of a group without members'))
     .addArgument(nameArgument('<group>'))
     .requiredOption('--topic <topic>', 'the topic to reset', checkedName)
+    .option('--partition <n>', 'reset only this partition', partition)
     .requiredOption('--to <place>', PLACES, place)
     .option('--share', 'if the group does not exist, create it as a share group')
     .action(async (group: string, options: ResetGroupOptions) =>
@@ -214,7 +236,7 @@ function addTransactions(transactions: Command, done: Done): void {
     .addArgument(nameArgument('[transactional-id]'))
     .option('--topic <topic>', 'the topic of a hanging transaction', checkedName)
     .option('--partition <n>', 'its partition', partition)
-    .option('--start-offset <n>', 'its first offset', integerIn(0, Number.MAX_SAFE_INTEGER))
+    .option('--start-offset <n>', 'its first offset', offset)
     .action(async (id: string | undefined, options: AbortOptions) =>
       done(await (await import('./transactions.ts')).abortTransaction(id, options)),
     )

@@ -10,7 +10,7 @@ import { operatingFailure } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
 import { type BootstrapOptions, failed, resultOf, withClient } from './connection.ts'
 import { knownOffsets } from './partition-offsets.ts'
-import { offsetsAt, type Place, partitionKey } from './places.ts'
+import { offsetsAt, type Place, partitionKey, selectedPartitions } from './places.ts'
 import { type FormatOptions, printRows } from './rows.ts'
 import { groupListing } from './whole-list.ts'
 
@@ -18,6 +18,8 @@ export interface GroupsOptions extends BootstrapOptions, FormatOptions {}
 
 export interface ResetGroupOptions extends GroupsOptions {
   readonly topic: string
+  /** Default: all. */
+  readonly partition?: number
   readonly to: Place
   /** Whether a group that does not exist becomes a share group. */
   readonly share?: boolean
@@ -103,8 +105,7 @@ export function showGroup(groupId: string, options: GroupsOptions): Promise<Exit
 export function resetGroup(groupId: string, { topic, to, ...options }: ResetGroupOptions): Promise<ExitCode> {
   return withClient(options, async (client) => {
     const { type } = await refuseWithMembers(client, groupId)
-    const [found] = resultOf(await client.describeTopics([topic]))
-    const partitions = found!.partitions.map(({ partition }) => ({ topic, partition }))
+    const partitions = selectedPartitions(resultOf(await client.describeTopics([topic])), options)
     const offsets = await offsetsAt(client, partitions, to)
     if (type === 'share' || options.share) resultOf(await client.setShareGroupOffsets(groupId, offsets))
     else resultOf(await client.setCommittedOffsets(groupId, offsets))

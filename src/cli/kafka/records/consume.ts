@@ -18,7 +18,7 @@ import { ExitCode } from '../../exit-codes.ts'
 import { sayFailure } from '../../process/log-lines.ts'
 import type { StopOptions } from '../../process/stop-requests.ts'
 import { type BootstrapOptions, resultOf, withClient } from '../connection.ts'
-import { offsetsAt, type Place, partitionKey } from '../places.ts'
+import { offsetsAt, type Place, partitionKey, selectedPartitions } from '../places.ts'
 import { loneReader, MemberReader, type Reader } from './readers.ts'
 import { RecentOutput } from './recent-output.ts'
 import { RecordOutput } from './record-output.ts'
@@ -164,17 +164,6 @@ function topicFilter(
   const pattern = re2Patterns.compile(include)
   if (typeof pattern === 'string') throw wrongUsage(`--include is not a valid RE2 pattern: ${pattern}`)
   return ({ name, isInternal }) => !isInternal && pattern.matches(name)
-}
-
-function selectedPartitions(
-  topics: readonly TopicDescription[],
-  { partition }: ConsumeOptions,
-): readonly TopicPartition[] {
-  const all = topics.flatMap(({ name, partitions }) => partitions.map(({ partition }) => ({ topic: name, partition })))
-  if (partition === undefined) return all
-  const one = all.filter((each) => each.partition === partition)
-  if (one.length === 0) throw wrongUsage(`${topics[0]!.name} has the partitions 0 to ${all.length - 1}`)
-  return one
 }
 
 /** The options for joining a consumer group, if there is one. @throws {CommandError} if the options conflict. */
