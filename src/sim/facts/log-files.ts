@@ -2,7 +2,7 @@
 
 import { START_OFFSETS } from '../../broker/log/directory/file-names.ts'
 import { METADATA_PARTITION } from '../../protocol/constants.ts'
-import { BATCH_HEADER_BYTES, batchBytes, batchMagic, MAGIC, readBatchHeader } from '../../protocol/record-batch.ts'
+import { BATCH_HEADER_BYTES, batchBytes, batchMagic, MAGIC } from '../../protocol/record-batch.ts'
 import { checkBatchFrame } from '../../protocol/record-batch-validation.ts'
 import { decodeUtf8 } from '../../protocol/utf8.ts'
 import { simCodecs } from '../devices/sim-codecs.ts'
@@ -25,6 +25,8 @@ export interface DiskSegment {
   readonly batches: readonly DiskBatch[]
   /** The bytes after the last valid batch. */
   readonly garbageBytes: number
+  /** The valid batches among those bytes. */
+  readonly afterGarbage: readonly DiskBatch[]
 }
 
 /** The names of the partition directories, without stray ones and those that wait to be deleted. */
@@ -39,27 +41,30 @@ export function segmentsOn(disk: DiskView, partition: string, from = 0): DiskSeg
     .map(({ offset, name }) => disk.decoded(partition, name, (bytes) => readSegment(offset, bytes))!)
 }
 
-/** The batches of a partition that end at or above an offset. */
-export function batchesOn(disk: DiskView, partition: string, offset = 0): DiskBatch[] {
+/** The batches of a partition that end at or above an offset. Those after damage in their segment count only with `skipsDamage`. */
+export function batchesOn(disk: DiskView, partition: string, offset = 0, skipsDamage = false): DiskBatch[] {
   const files = disk.numbered(partition, 'log')
   const from = files[Math.max(0, firstFileFrom(files, offset + 1) - 1)]?.offset
   const found: DiskBatch[] = []
-  for (const { batches } of segmentsOn(disk, partition, from)) {
-    for (const batch of batches) if (batch.header.lastOffset >= offset) found.push(batch)
+  for (const { batches, afterGarbage } of segmentsOn(disk, partition, from)) {
+    const all = skipsDamage && afterGarbage.length > 0 ? [...batches, ...afterGarbage] : batches
+    for (const batch of all) if (batch.header.lastOffset >= offset) found.push(batch)
   }
   return found
 }
 
 /** The identities of the valid batches in a partition's files with these extensions, including those after damage. */
 export function intactBatchesOn(disk: DiskView, partition: string, ...extensions: readonly string[]): Set<string> {
-  const found = new Set<string>()
-  for (const { name } of extensions.flatMap((extension) => disk.withExtension(partition, extension))) {
-    const bytes = disk.read(partition, name)!
-    for (let at = 0; at + BATCH_HEADER_BYTES <= bytes.length; ) {
-      const isValid = batchMagic(bytes, at) === MAGIC && !checkBatchFrame(bytes, at, bytes.length, simCodecs.crc32c)
-      if (isValid) found.add(identityOf({ header: readBatchHeader(bytes, at) }))
-      at += isValid ? batchBytes(bytes, at) : 1
-    }
+  const files = extensions.flatMap((extension) => disk.withExtension(partition, extension))
+  return new Set(files.flatMap(({ name }) => validBatchesIn(disk.read(partition, name)!, 0).map(identityOf)))
+}
+
+function validBatchesIn(bytes: Uint8Array, from: number): DiskBatch[] {
+  const found: DiskBatch[] = []
+  for (let at = from; at + BATCH_HEADER_BYTES <= bytes.length; ) {
+    const isValid = batchMagic(bytes, at) === MAGIC && !checkBatchFrame(bytes, at, bytes.length, simCodecs.crc32c)
+    if (isValid) found.push(new DiskBatch(bytes.subarray(at, at + batchBytes(bytes, at)), at))
+    at += isValid ? batchBytes(bytes, at) : 1
   }
   return found
 }
@@ -78,7 +83,7 @@ function readSegment(baseOffset: number, bytes: Uint8Array): DiskSegment {
     batches.push(new DiskBatch(bytes.subarray(at, end), at))
     at = end
   }
-  return { baseOffset, batches, garbageBytes: bytes.length - at }
+  return { baseOffset, batches, garbageBytes: bytes.length - at, afterGarbage: validBatchesIn(bytes, at) }
 }
 
 /** The exclusive end offsets of the complete metadata snapshots. */

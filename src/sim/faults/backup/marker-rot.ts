@@ -1,4 +1,4 @@
-/** Makes a marker unreadable in a copy of a log, and asks what `read_committed` consumers are told of each transactional batch. */
+/** Makes a marker unreadable in a copy of a log, and asks what outcome `read_committed` consumers get for each transactional batch. */
 
 import { CLEAN_SHUTDOWN_MARKER } from '../../../broker/log/directory/file-names.ts'
 import type { PartitionLog } from '../../../broker/log/partition-log.ts'

@@ -1,4 +1,4 @@
-/** What readers are told if a marker cannot be read. `S13 read committed` checks the responses of the cluster itself. */
+/** What readers get if a marker cannot be read. `S13 read committed` checks the responses of the cluster itself. */
 
 import { readEndTxnMarker } from '../../../protocol/control-records.ts'
 import { type BatchHeader, readBatchHeader } from '../../../protocol/record-batch.ts'

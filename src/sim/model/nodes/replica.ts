@@ -157,9 +157,9 @@ export class ReplicaState<Node extends Host> {
     return this.#batches.slice(indexOf(from), indexOf(to))
   }
 
-  /** The batches in its files that end at or above the offset. An unchanged one is the appended object, which may be decoded already. */
+  /** The intact batches in its files that end at or above the offset. An unchanged one is the appended object, which may be decoded already. */
   batchesOnDisk(offset = 0): readonly Batch[] {
-    return batchesOn(this.node.disk(), this.name, offset).map((stored) => {
+    return batchesOn(this.node.disk(), this.name, offset, true).map((stored) => {
       const appended = this.batchAt(stored.header.baseOffset)
       return appended !== undefined && areSameBytes(appended.bytes, stored.bytes) ? appended : stored
     })

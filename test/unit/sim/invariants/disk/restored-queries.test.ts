@@ -15,6 +15,7 @@ const stored = [30, 10, 90, 20, 20].map((timestamp, baseOffset) => {
 const segments = [0, 3].map((baseOffset) => ({
   baseOffset,
   garbageBytes: 0,
+  afterGarbage: [],
   batches: stored.slice(baseOffset, baseOffset + 3).map((bytes) => Object.assign(new Batch(bytes), { position: 0 })),
 }))
 const size = stored[0]!.length
