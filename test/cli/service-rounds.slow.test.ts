@@ -77,13 +77,13 @@ test.for<Case>([
 test.for<Case>([
   ['drops-errors', '--dead-letters errors --only refuse-output', 10, /FAILED +refuse-output .* send to errors.*LOST/s],
   ['correct', '--dead-letters errors --only refuse-output', 0, /passed +refuse-output .* send to errors/],
-  ['correct', `--strict ${ODD}`, 0, /PASSED 3 of 3/],
-  ['latest trusts-input', ODD, 0, /first-deployment would fail. LOST.*undecodable-input would fail. STUCK/s],
+  ['correct', ODD, 0, /PASSED 3 of 3/],
+  ['latest', '--only first-deployment', 10, /LOST.*earliest.*--ignore 'first deployment'/s],
+  ['trusts-input', '--only undecodable-input --patience 10s', 11, /STUCK.*cannot be decoded/],
 ])('a service with the traits "%s" and %s exits with %i', (given) => expectRun(given))
 
 test.for<Case>([
-  ['latest', '--strict --only first-deployment', 10, /LOST.*earliest.*--ignore 'first deployment'/s],
-  ['trusts-input', '--strict --only undecodable-input', 11, /STUCK.*cannot be decoded/],
+  ['trusts-input', '--only undecodable-input', 11, /STUCK.*cannot be decoded/],
   ['exits-when-expelled', '--only pause', 0, /PASSED 2 of 2.*exited by itself after an error in pause/s],
 ])('a service with the trait "%s" and %s exits with %i', (given, { skip }) => {
   skip(...onlyThorough)
@@ -98,10 +98,7 @@ test('a write that each process makes only once is struck after a restart', asyn
 
 test('--ignore excludes a round of odd inputs', ({ skip }) => {
   skip(...onlyThorough)
-  return expectRun(
-    ['trusts-input', `--strict ${ODD}`, 0, /PASSED 2 of 2/],
-    ['--input=orders', '--ignore=undecodable input'],
-  )
+  return expectRun(['trusts-input', ODD, 0, /PASSED 2 of 2/], ['--input=orders', '--ignore=undecodable input'])
 })
 
 test('the events of an entity come in their order and in the same partition, also across topics', () => {

@@ -46,7 +46,7 @@ test.for<[string, string, number, RegExp]>([
   ['hangs', '--only refuse-output --patience 10s', 11, /STUCK/],
   ['plain', '--only refuse-commit', 0, /PASSED 1 of 1/],
   ['plain', '--only hold-dependency', 1, /NOT TESTED: the service has no site for the round hold-dependency/],
-  ['locks', '--only pause --complete', 1, /NOT TESTED: no round failed, but 2 of 2 stayed untried/],
+  ['locks', '--only pause --complete', 1, /NOT TESTED: no fault took effect/],
   ['crashes', '--only hold-output', 1, /exited with code 3 without any fault.*--sample/s],
   [
     'fragile',

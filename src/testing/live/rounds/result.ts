@@ -20,7 +20,6 @@ import {
   type RoundFailure,
   type RoundResult,
   type ServiceResult,
-  type ShardPart,
   type Verdict,
   type Warnings,
 } from './service-test.ts'
@@ -35,13 +34,10 @@ export interface PlayedRound {
   /** Why its cell is excluded. */
   readonly exclusion: string | undefined
   readonly failure: RoundFailure | undefined
-  /** Whether it had a finding that is only a warning. */
-  readonly isLowered: boolean
   /** How many inputs the test had at its end. */
   readonly inputCount: number
 }
 
-export const NO_FAULT = 'no fault took effect'
 const NO_SHARD = 'the shard to which it belongs has not seen its site'
 
 const WORST_FIRST: readonly Verdict[] = [
@@ -69,7 +65,7 @@ export function resultOf(
     isRound(round) ? cellOf(round, played.find((each) => each.planned === round)!) : round,
   )
   const found = worstOf(played.flatMap(({ finding }) => finding ?? [])) ?? deadEndOf(played)
-  const finding = found ?? missedIdOf(service, sites) ?? gapOf(service, played, sites)
+  const finding = found ?? missedIdOf(service, sites) ?? gapOf(service, sites)
   const unjudged = unjudgedOf(service)
   const shortfall = shortfallOf(sites, unjudged)
   const isWeak = finding === undefined && programs.some(({ activity: { acks } }) => acks.has(0) || acks.has(1))
@@ -107,7 +103,7 @@ export function resultOf(
     ),
     ...(test.shard && {
       part: {
-        ...cellsOfPart(schedule?.seen ?? [], played),
+        seen: (schedule?.seen ?? []).map(unplayed),
         hasFinding: found !== undefined,
         isOfWhole: test.only === undefined,
         scope: scopeOf(service),
@@ -150,19 +146,11 @@ export function worstOf<T extends { readonly verdict: Verdict }>(all: readonly T
   return all.toSorted((a, b) => WORST_FIRST.indexOf(a.verdict) - WORST_FIRST.indexOf(b.verdict))[0]
 }
 
-function cellsOfPart(
-  seen: readonly PlannedCell[],
-  played: readonly PlayedRound[],
-): Pick<ShardPart, 'seen' | 'lowered'> {
-  const unplayed = ({ cell, obstacle }: PlannedRound): CellResult => ({
-    ...cell,
-    state: obstacle === undefined ? 'untried' : 'excluded',
-    reason: obstacle ?? NO_SHARD,
-  })
-  return {
-    seen: seen.map((each) => (isRound(each) ? unplayed(each) : each)),
-    lowered: played.flatMap(({ planned, isLowered }) => (isLowered ? planned!.cell : [])),
-  }
+/** How a cell counts if no shard has it. */
+function unplayed(planned: PlannedCell): CellResult {
+  if (!isRound(planned)) return planned
+  const { cell, obstacle } = planned
+  return { ...cell, state: obstacle === undefined ? 'untried' : 'excluded', reason: obstacle ?? NO_SHARD }
 }
 
 function cellOf(planned: PlannedRound, { result, finding, failure, exclusion }: PlayedRound): CellResult {
@@ -205,18 +193,19 @@ function missedIdOf({ test }: Service, sites: readonly CellResult[]): Finding | 
 }
 
 /** Why a test without a failure is no pass. */
-function gapOf({ test }: Service, played: readonly PlayedRound[], sites: readonly CellResult[]): Finding | undefined {
+function gapOf({ test }: Service, sites: readonly CellResult[]): Finding | undefined {
+  const untried = inState(sites, 'untried').length
+  if (test.shard === undefined && sites.length === 0)
+    return notTested(`the service has no site for the round ${test.only?.join(' or ')}`)
   // A shard may have nothing to try, so the merge decides this.
-  if (test.shard === undefined && played.every(({ result }) => result.faults.length === 0))
-    return notTested(sites.length === 0 ? `the service has no site for the round ${test.only?.join(' or ')}` : NO_FAULT)
-  // Only `--strict` demands races, odd inputs and late sites.
-  const isDemanded = ({ name, entry, late }: PlannedRound) => name !== 'race' && (entry ?? late) === undefined
-  const demanded = played.flatMap((each) =>
-    each.planned && isDemanded(each.planned) ? cellOf(each.planned, each) : [],
-  )
-  const untried = inState(demanded, 'untried').length
-  if (!test.isComplete || test.isStrict || untried === 0) return undefined
+  const empty = test.shard === undefined ? withoutRound(sites) : undefined
+  if (empty !== undefined || !test.isComplete || test.isStrict || untried === 0) return empty
   return notTested(`no round failed, but ${untried} of ${applicable(sites).length} stayed untried (--complete)`)
+}
+
+/** A table in which no cell has passed is no pass, even if all are excluded. */
+export function withoutRound(sites: readonly CellResult[]): Finding | undefined {
+  return inState(sites, 'passed').length === 0 ? notTested('no fault took effect as planned') : undefined
 }
 
 function timingSentences(rounds: readonly RoundResult[]): readonly string[] {
@@ -231,6 +220,8 @@ function timingSentences(rounds: readonly RoundResult[]): readonly string[] {
 function headlineOf(service: Service, sites: readonly CellResult[], shortfall: string | undefined): string {
   const { test, timeline, ledger } = service
   const shard = test.shard === undefined ? '' : ` of shard ${test.shard.index}/${test.shard.count}`
+  if (shortfall === undefined && applicable(sites).length === 0)
+    return `There is no round${shard}, so only "samsa merge" can give a verdict.`
   const facts = sites.some(({ accepted }) => accepted !== undefined)
     ? [counted(ledger.inputs.length, 'input'), 'and all damage that was found is accepted']
     : factsOf(service)

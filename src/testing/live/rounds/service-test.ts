@@ -101,7 +101,7 @@ export interface ServiceTest {
   readonly ignore: readonly string[]
   /** The places that the check covers. */
   readonly checked?: readonly string[]
-  /** Whether odd inputs can fail the test, and a test with gaps counts as not tested. */
+  /** Whether a test with gaps counts as not tested. */
   readonly isStrict?: boolean
   /** Whether the verdict `incomplete` has the exit code of a pass. */
   readonly allowsIncomplete?: boolean
@@ -222,8 +222,8 @@ export interface Warnings {
 export interface ShardPart {
   /** All cells of its warm-up, as they count if no shard has them. */
   readonly seen: SiteTable
-  /** The cells whose finding was only a warning. */
-  readonly lowered: readonly Cell[]
+  /** In a shard of an earlier version, the cells whose finding was only a warning. */
+  readonly lowered?: readonly Cell[]
   /** Whether its verdict holds whatever the other shards have found. */
   readonly hasFinding: boolean
   /** Whether the test has no `--only`. */

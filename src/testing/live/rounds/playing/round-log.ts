@@ -16,7 +16,7 @@ const LAG_NOTICE_MS = 10_000
 export type RoundEnd = Partial<
   Pick<Round, 'faults' | 'note' | 'exclusion'> &
     Pick<RoundResult, 'cutOffBy' | 'accepted' | 'tries'> &
-    Pick<PlayedRound, 'finding' | 'isLowered'> &
+    Pick<PlayedRound, 'finding'> &
     Pick<Circumstances, 'suspects'>
 >
 
@@ -35,17 +35,7 @@ export class RoundLog {
   /** Without `planned`, it is the warm-up. */
   add(
     planned: PlannedRound | undefined,
-    {
-      faults = [],
-      note,
-      finding,
-      cutOffBy,
-      tries,
-      exclusion,
-      isLowered = false,
-      suspects = [],
-      accepted = [],
-    }: RoundEnd,
+    { faults = [], note, finding, cutOffBy, tries, exclusion, suspects = [], accepted = [] }: RoundEnd,
     isShown = true,
   ): void {
     const { timeline, clock, ledger } = this.#service
@@ -84,7 +74,6 @@ export class RoundLog {
       result,
       finding,
       failure,
-      isLowered,
       inputCount: ledger.inputs.length,
       exclusion: exclusion ?? (isOutOfReach ? note : undefined),
     })

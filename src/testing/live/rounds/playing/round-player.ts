@@ -55,8 +55,7 @@ export class RoundPlayer {
         schedule,
         isTimeOver,
       )
-    const isHurt = ({ finding, isLowered, accepted = [] }: RoundEnd) =>
-      finding !== undefined || isLowered || accepted.length > 0
+    const isHurt = ({ finding, accepted = [] }: RoundEnd) => finding !== undefined || accepted.length > 0
     const isMissed = ({ faults = [], note }: RoundEnd) => faults.length === 0 || note !== undefined
     let last = await playOnce(0)
     if (!dependsOnTiming(this.#service.test, planned) || isMissed(last.end)) return last
@@ -153,28 +152,19 @@ export class RoundPlayer {
     return pending.size === 0 || open.length === 0 || recover(service, false)
   }
 
-  /** Without `--strict`, a finding under odd inputs is only a warning. */
+  /** A finding under odd inputs says how to rule them out. */
   #endOf({ planned, faults, note, exclusion }: Round, finding: Finding | undefined): RoundEnd {
     const { name, entry } = planned
     if (entry === undefined || finding === undefined || finding.verdict === 'interrupted')
       return { faults, note: note ?? exclusion, exclusion, finding }
     const isSkipped = name === 'first-deployment' && finding.verdict === 'lost'
     const advice = [...(isSkipped ? [EARLIEST] : []), `If that cannot happen to your service, add: --ignore '${entry}'`]
-    if (!this.#onlyWarns(planned)) {
-      const details = isSkipped ? advice : [...finding.details, ...advice]
-      const explanation = {
-        ...finding.explanation,
-        notes: [...advice, ...(finding.explanation.notes ?? details.slice(0, -advice.length))],
-      }
-      return { faults, finding: Object.assign(finding, { details, explanation }) }
+    const details = isSkipped ? advice : [...finding.details, ...advice]
+    const explanation = {
+      ...finding.explanation,
+      notes: [...advice, ...(finding.explanation.notes ?? details.slice(0, -advice.length))],
     }
-    this.warn([`With --strict, the round ${name} would fail.`, finding.message, ...advice].join(' '))
-    const lowered = `${finding.title}, which is only a warning without --strict`
-    return { faults, note: lowered, exclusion: lowered, isLowered: true }
-  }
-
-  #onlyWarns({ entry }: PlannedRound): boolean {
-    return entry !== undefined && !this.#service.test.isStrict
+    return { faults, finding: Object.assign(finding, { details, explanation }) }
   }
 
   async #withNotices<T>({ name, cell }: PlannedRound, work: Promise<T>): Promise<T> {
@@ -188,7 +178,7 @@ export class RoundPlayer {
   /** Excuses all inputs so far. A check would keep failing, and a service that stays stuck after a restart cannot be tested. */
   async canGoOnAfter({ verdict }: Finding, planned: PlannedRound, { open }: Schedule): Promise<boolean> {
     const service = this.#service
-    const goesOn = service.test.isComplete || chosenIds(service.test).length > 1 || this.#onlyWarns(planned)
+    const goesOn = service.test.isComplete || chosenIds(service.test).length > 1
     if (open.length === 0 || !goesOn) return false
     // The record that blocks the service is still there.
     if (verdict === 'stuck' && planned.entry !== undefined) return false

@@ -9,17 +9,17 @@ import type { CellResult, SiteTable } from '../../../../verdicts/sites/site-tabl
 import { groupBy } from '../../../../world/maps.ts'
 import { scopeSentences } from '../effects/coverage.ts'
 import { warningSentences } from '../exits.ts'
-import { NO_FAULT, passedRounds, showsAllSites, verdictWithoutFinding, worstOf } from '../result.ts'
-import { notTested, type ServiceResult } from '../service-test.ts'
+import { passedRounds, showsAllSites, verdictWithoutFinding, withoutRound, worstOf } from '../result.ts'
+import type { ServiceResult } from '../service-test.ts'
 import { keyOfCell } from '../sites/chosen-cells.ts'
 
 /** If several shards have found a late site, the first of these states counts. */
 const STATES: readonly CellResult['state'][] = ['failed', 'passed', 'untried', 'excluded']
-const LOWERED = 'it has a finding, which was only a warning because its shard ran without --strict'
+const LOWERED = 'it has a finding, which its shard reported only as a warning; run that shard again'
 
 export function mergedResult(shards: readonly ServiceResult[], isStrict: boolean): ServiceResult {
   const first = shards[0]!
-  const sites = mergedTable(shards, isStrict)
+  const sites = mergedTable(shards)
   const rounds = shards.flatMap((shard) => shard.rounds)
   const unjudged = stillUnjudged(
     shards.flatMap((shard) => shard.unjudged),
@@ -28,7 +28,7 @@ export function mergedResult(shards: readonly ServiceResult[], isStrict: boolean
   const shortfall = shortfallOf(sites, unjudged)
   const sum = (field: 'inputs' | 'tookMs') => shards.reduce((total, shard) => total + shard[field], 0)
   const worst = worstOf(shards.filter(({ part }) => part!.hasFinding))
-  const gap = rounds.every(({ faults }) => faults.length === 0) ? notTested(NO_FAULT) : undefined
+  const gap = withoutRound(sites)
   const size = `in ${counted(shards.length, 'shard')}, with ${counted(sum('inputs'), 'input')}`
   return {
     verdict: (worst ?? gap)?.verdict ?? verdictWithoutFinding(shortfall, isStrict),
@@ -60,8 +60,8 @@ function mergedBounds(shards: readonly Partial<ServiceResult>[]): Bounds {
   }
 }
 
-function mergedTable(shards: readonly ServiceResult[], isStrict: boolean): SiteTable {
-  const lowered = new Set(shards.flatMap(({ part }) => (isStrict ? part!.lowered.map(keyOfCell) : [])))
+function mergedTable(shards: readonly ServiceResult[]): SiteTable {
+  const lowered = new Set(shards.flatMap(({ part }) => part!.lowered ?? []).map(keyOfCell))
   const own = shards
     .flatMap(({ sites }) => sites)
     .map((cell): CellResult => (lowered.has(keyOfCell(cell)) ? { ...cell, state: 'untried', reason: LOWERED } : cell))

@@ -10,8 +10,8 @@ import { type Input, namesOf } from '../ledger.ts'
 import { Finding } from '../service-test.ts'
 import type { Round } from './round.ts'
 
-/** A service is stuck at a record after this many exits. If that gives only a warning, samsa gives up sooner. */
-const EXITS_MAX = { strict: 24, lenient: 4 } as const
+/** A service is stuck at a record after this many exits. The simulator allows as many deliveries. */
+const EXITS_MAX = 24
 /** A group must be empty after this many looks at this interval. */
 const EMPTYING = { looks: 50, everyMs: 200 } as const
 
@@ -39,9 +39,8 @@ export async function feedOddly(round: Round, odd: NonNullable<Input['odd']>): P
   timeline.add('samsa', `gives ${namesOf(inputs)} a record ${record}`, 'fault')
   round.faults.push({ kind: 'odd-input', topic })
   await service.send(batch)
-  const exitsMax = EXITS_MAX[test.isStrict ? 'strict' : 'lenient']
-  const keepsExiting = () => programs.some(({ activity }) => activity.exits.length >= exitsMax * inputs.length)
-  await round.awaitCommits(inputs, keepsExiting, test.isStrict ? test.patienceMs : undefined)
+  const keepsExiting = () => programs.some(({ activity }) => activity.exits.length >= EXITS_MAX * inputs.length)
+  await round.awaitCommits(inputs, keepsExiting, test.patienceMs)
   if (inputs.every(effects.isCommitted)) return
   const parts = { details: [advice], keys: inputs.map(({ name }) => name) }
   throw new Finding('stuck', `the service does not get past a record in ${topic} ${record}`, parts)

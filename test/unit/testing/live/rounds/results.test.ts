@@ -59,7 +59,6 @@ function shard(sites: readonly CellResult[], part: Partial<ShardPart> = {}): Ser
     accepted: [],
     part: {
       seen: [],
-      lowered: [],
       hasFinding: false,
       isOfWhole: true,
       scope,
@@ -88,16 +87,22 @@ test('the JUnit file of an incomplete result has an error, or a skipped case if 
 
 test('a merge has the widest faults of its shards, even if an older one names no bounds', () => {
   const bounds = { outageMs: 40_000, backlogRecords: 600, watchedMs: 5000 }
-  expect(summaryOf(mergedResult([shard([]), { ...shard([]), bounds }], false)).join()).toContain(
+  expect(summaryOf(mergedResult([shard([]), { ...shard([cell('a', 'passed')]), bounds }], false)).join()).toContain(
     'Bounds: outages of up to 40 s, a backlog of 600 records, and effects up to 5 s after the work.',
   )
-  expect(mergedResult([{ ...shard([]), bounds: undefined as never }], false).verdict).toBe('passed')
+  expect(mergedResult([{ ...shard([cell('a', 'passed')]), bounds: undefined as never }], false).verdict).toBe('passed')
 })
 
-test('a strict merge does not pass what a lenient shard has only warned about', () => {
+test('a merge does not pass what a shard of an earlier version has only warned about', () => {
   const lowered = [cell('input: orders', 'excluded')]
-  expect(mergedResult([shard(lowered, { lowered })], true).verdict).toBe('not-tested')
-  expect(mergedResult([shard(lowered, { lowered })], false).verdict).toBe('passed')
+  expect(mergedResult([shard([cell('a', 'passed'), ...lowered], { lowered })], false)).toMatchObject({
+    isComplete: false,
+    sites: [{ site: 'input: orders', state: 'untried' }, { state: 'passed' }],
+  })
+})
+
+test.for(['excluded', 'untried'] as const)('a test whose only round is %s is not tested', (state) => {
+  expect(mergedResult([shard([cell('a', state)]), shard([])], false).verdict).toBe('not-tested')
 })
 
 test('many remarks fit into ten lines, of which the verdict is the last', () => {
