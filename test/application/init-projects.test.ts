@@ -1,9 +1,10 @@
 /** What `samsa init` reads in a project's files, without running anything. */
 
+import { existsSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { readProject } from '../../src/testing/simulated/init/project.ts'
 import { variablesFrom } from '../../src/testing/simulated/run/env-sources.ts'
-import { enterProject, textOfProject } from './init-project.ts'
+import { enterProject, init, textOfProject } from './init-project.ts'
 
 const empty = (...names: readonly string[]) => Object.fromEntries(names.map((name) => [name, '']))
 const entries = (named?: string) => readProject(named).programs.map(({ name, entry }) => `${name} ${entry}`)
@@ -53,6 +54,15 @@ test('each program is taken once, and the others are named', () => {
   expect(readProject().leftOut.join()).toMatch(/^The script old is left out.*fill.js is left out[^.]*job.$/)
   expect(entries('relay.js')).toEqual(['service relay.js'])
   expect(readProject('relay.js').leftOut).toContain('api.js is left out, because you have named another entry.')
+})
+
+test('init asks which of many programs it should take, before it runs or writes anything', async () => {
+  const names = ['audit', 'billing', 'mail', 'search', 'stock']
+  const scripts = Object.fromEntries(names.map((name) => [`start:${name}`, `node ${name}.js`]))
+  enterProject({ scripts }, empty(...names.map((name) => `${name}.js`)))
+  await expect(init()).rejects.toThrow(/has 5 programs.*init audit.js\n.*init stock.js\n.*init --all$/s)
+  expect(existsSync('a.sim.mjs')).toBe(false)
+  expect(entries()).toHaveLength(5)
 })
 
 test('the applications of a NestJS workspace are programs, and its libraries are not', () => {

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import { nodeHost } from '../../src/campaign/node-host.ts'
 import { Application } from '../../src/testing/simulated/application.ts'
 import { trySimulation, writeFirstSimulation } from '../../src/testing/simulated/init/first-simulation.ts'
+import { everyNth } from '../support/amount.ts'
 import { pathOfPackage } from '../support/applications/one-process.ts'
 import { enterProject, init } from './init-project.ts'
 
@@ -57,6 +58,25 @@ test('a sample goes to the route that accepts it, and the hosts and topics that 
 test('a service that cannot start gets its file, and the reason', async () => {
   enterProject({}, { 'index.js': "console.error('BANK is not set'); process.exit(1)" })
   expect((await init()).problem).toContain('BANK is not set')
+})
+
+test.for(everyNth(2, [
+  ["process.env.ROLE === 'orders'", 'ROLE=orders'],
+  ["['1', 'true'].includes(((name) => process.env[name])('WITH_BILLING'))", 'WITH_BILLING=true'],
+]))('a consumer that needs %s gets its variable named, although no file has it', async ([condition, setting]) => {
+  enterProject(
+    {},
+    {
+      'orders.jsonl': '{"value": {"id": "o-{n}"}}',
+      'index.js': `const kafka = new (require(${pathOfPackage('kafkajs')}).Kafka)({ brokers: ['localhost:9092'] })
+      const consumer = kafka.consumer({ groupId: 'billing' })
+      setInterval(() => {}, 60_000)
+      if (${condition}) consumer.subscribe({ topic: 'orders' }).then(() => consumer.run({ eachMessage: async () => {} }))`,
+    },
+  )
+  await expect(init('orders.jsonl')).rejects.toThrow(
+    new RegExp(`With --env ${setting}, it reads orders.*Next: run init again with --env ${setting}$`, 's'),
+  )
 })
 
 test('the switch of a service that only produces is named, and it runs after that edit', async () => {

@@ -40,6 +40,7 @@ export function addInit(program: Command, done: Done): void {
       'a variable for the service, which wins over those of the project; may be repeated',
       repeated,
     )
+    .option('--all', 'take all programs of a Node project, instead of asking which if there are more than four')
     .option(
       '--try',
       'run the service without faults, and name the next thing that it lacks; it keeps a file that exists',

@@ -5,6 +5,7 @@ import { availableParallelism } from 'node:os'
 import type { Command } from 'commander'
 import { nodeHost } from '../../campaign/node-host.ts'
 import { seedsByDefault } from '../../campaign/seed-choice.ts'
+import { endsWithin } from '../../cluster/polling.ts'
 import { givenSample } from '../../project/given-sample.ts'
 import { isInOtherLanguage } from '../../project/programs/find-programs.ts'
 import { isFile } from '../../project/project-files.ts'
@@ -26,9 +27,12 @@ export interface InitOptions {
   readonly out?: string | undefined
   readonly sample?: readonly string[]
   readonly env?: readonly string[]
+  readonly all?: boolean
   readonly try?: boolean
 }
 
+/** A long trial says at this interval that it goes on. */
+const NOTICE_MS = 30_000
 const FILES = { simulation: 'service.sim.mjs', services: 'samsa-services.yaml' } as const
 
 /** @throws {CommandError} */
@@ -50,7 +54,7 @@ export async function init(entry: string | undefined, options: InitOptions, chao
       `${file} exists already; remove it, or name another file with --out. To try it as it is, run: ${again}`,
     )
   const request = { entry, file, samples: sample.map(givenSample), env: variablesOf(env), isTrying, again }
-  return await (isOfServices ? initServices(request, chaos) : initSimulation(request))
+  return await (isOfServices ? initServices(request, chaos) : initSimulation(request, options.all === true))
 }
 
 function variablesOf(settings: readonly string[]): Variables {
@@ -60,14 +64,14 @@ function variablesOf(settings: readonly string[]): Variables {
   return Object.fromEntries(settings.map((each) => each.split(/=(.*)/s, 2)))
 }
 
-async function initSimulation(request: InitRequest): Promise<ExitCode> {
+async function initSimulation(request: InitRequest, takesAll: boolean): Promise<ExitCode> {
   const { file, again } = request
   const isNew = !existsSync(file)
   if (process.stderr.isTTY) process.stderr.write('Reading the project, and trying it in the simulator…\n')
-  const { findings, emptySample, problem, next, size } = await (isNew
-    ? writeFirstSimulation(request, nodeHost())
-    : trySimulation(file, nodeHost())
-  ).catch((error: unknown) => {
+  const work = isNew ? writeFirstSimulation({ ...request, takesAll }, nodeHost()) : trySimulation(file, nodeHost())
+  for (let ms = NOTICE_MS; !(await endsWithin(NOTICE_MS, work)); ms += NOTICE_MS)
+    process.stderr.write(`Still trying the service in the simulator, after ${duration(ms)}.\n`)
+  const { findings, emptySample, problem, next, size } = await work.catch((error: unknown) => {
     throw error instanceof ApplicationError ? wrongUsage(error.message) : asUsage(error)
   })
   const command = `${samsaCommand()} chaos --app ${asTyped(file)}`

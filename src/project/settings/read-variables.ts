@@ -8,6 +8,9 @@ import type { Variables } from '../variables.ts'
 import { programSettings } from './program-settings.ts'
 import type { Setting } from './setting.ts'
 
+/** The arguments of Spring's annotation, which creates a bean only if a key is set. */
+const CONDITION = /@ConditionalOn(?:Boolean)?Property\(([^()]{1,500})\)/g
+
 /**
  * Each has the value that the project gives it. It takes the program of that name in the folder, or its only one. `env` is what the
  * program gets. @throws {ProjectError}
@@ -27,7 +30,27 @@ export function readVariables(
         : [],
     ),
     ...unsetIn(incomplete, (each) => Object.hasOwn(env, each)),
+    ...program.sources.flatMap((path) =>
+      conditionsIn(tree.textOf(path))
+        .filter((variable) => !settings.some((each) => isSameKey(each.variable ?? each.name, variable)))
+        .map((variable) => ({ name: variable, value: '', file: portablePath(path) })),
+    ),
   ]
+}
+
+/** The variables for the keys that must be `true`, and are not by default. */
+function conditionsIn(code: string): readonly string[] {
+  return [...code.matchAll(CONDITION)].flatMap(([, list]) => {
+    const prefix = /\bprefix\s*=\s*"([\w.-]+?)\.?"/.exec(list!)?.[1]
+    const key = /(?:^|\b(?:name|value)\s*=)[\s{[]*"([\w.-]+)"/.exec(list!)?.[1]
+    if (key === undefined || /matchIfMissing\s*=\s*true|havingValue\s*=\s*(?!\s|"?true)/.test(list!)) return []
+    return (prefix === undefined ? key : `${prefix}.${key}`).replace(/\W/g, '_').toUpperCase()
+  })
+}
+
+function isSameKey(one: string, other: string): boolean {
+  const plain = (key: string) => key.replace(/[_.-]/g, '').toUpperCase()
+  return plain(one) === plain(other)
 }
 
 /** The first line of that program's code that has the pattern, as in `src/consumer.py:81`. @throws {ProjectError} */

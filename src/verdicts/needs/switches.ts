@@ -39,6 +39,8 @@ export function switchesOf(symptoms: Symptoms, unset: readonly string[]): readon
   const { label, env, reads, hasFetched, hasProduced } = symptoms
   const isIdle = !hasFetched && !hasProduced
   const own = reads.filter(({ name }) => !env[name])
+  // A service that writes records has its client switched on.
+  const mayBeOff = (name: string) => isIdle || (!hasFetched && wordsOf(name).some((word) => CONSUMER.test(word)))
   const settings = [
     ...Object.entries(env).flatMap(([name, value]) =>
       value ? { name, value, origin: `It gets ${name}=${value}` } : [],
@@ -47,17 +49,21 @@ export function switchesOf(symptoms: Symptoms, unset: readonly string[]): readon
       value ? { name, value, origin: `${name} is ${value} by default, in ${file}` } : [],
     ),
     ...own.flatMap(({ name, file }) =>
-      isIdle && unset.includes(name) ? { name, value: '', origin: `${file} reads ${name}, which nothing sets` } : [],
+      mayBeOff(name) && unset.includes(name) ? { name, value: '', origin: `${file} reads ${name}, which nothing sets` } : [],
     ),
   ]
   return settings.flatMap(({ name, value, origin }) => {
-    const words = name.toLowerCase().split(/[_.-]/)
+    const words = wordsOf(name)
     const wanted = valueToTurnOn(words, value)
     const idleness = wanted && idlenessOf(words, symptoms)
     if (!wanted || !idleness) return []
     const evidence = `${origin}, and ${label} ${isIdle ? 'neither reads nor writes a topic' : idleness}.`
     return { name, value: wanted, evidence }
   })
+}
+
+function wordsOf(name: string): readonly string[] {
+  return name.toLowerCase().split(/[_.-]/)
 }
 
 /** Returns undefined if the variable is no switch, or is on. */

@@ -1,6 +1,7 @@
 /** Runs a service without faults, again and again, and adds to its simulation file what each run has lacked. */
 
 import { writeFileSync } from 'node:fs'
+import type { Variables } from '../../../project/variables.ts'
 import type { Host } from '../../../sim/loop/host.ts'
 import { rehearsalPlan } from '../../../sim/swarm/application/application-plan.ts'
 import { messageOf } from '../../../world/message-of.ts'
@@ -18,6 +19,8 @@ export class Exploration {
   project: Project
   readonly #file: string
   readonly #host: Host
+  /** The variables that each program gets in a trial. */
+  #tried: Variables = {}
   #opened: { readonly project: Project; readonly application: Application } | undefined
 
   constructor(project: Project, file: string, host: Host) {
@@ -29,8 +32,9 @@ export class Exploration {
   /** Changes the file. @throws {ApplicationError} */
   write(changes: Partial<Surroundings> = {}): void {
     this.surroundings = { ...this.surroundings, ...changes }
+    const programs = this.project.programs.map((each) => ({ ...each, env: { ...each.env, ...this.#tried } }))
     try {
-      writeFileSync(this.#file, simulationText(this.project, this.surroundings, this.#file))
+      writeFileSync(this.#file, simulationText({ ...this.project, programs }, this.surroundings, this.#file))
     } catch (error) {
       throw new ApplicationError(`cannot write ${this.#file}: ${messageOf(error)}; name another file with --out`)
     }
@@ -42,6 +46,18 @@ export class Exploration {
     if (this.#opened?.project !== project) this.#opened = { project, application: await Application.open(this.#file) }
     this.#opened.application.code.forgetSimulation()
     return this.#opened.application
+  }
+
+  /** Returns a run without input in which the programs also get these variables. The file stays as it was. @throws {ApplicationError} */
+  async tryWith(variables: Variables): Promise<ApplicationRun> {
+    const { surroundings } = this
+    this.#tried = variables
+    try {
+      return await this.runWith({})
+    } finally {
+      this.#tried = {}
+      this.write(surroundings)
+    }
   }
 
   /**

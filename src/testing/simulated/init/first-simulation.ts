@@ -17,6 +17,7 @@ import { ApplicationError } from '../application-error.ts'
 import { definedProfile } from '../defined-profile.ts'
 import { PLACEHOLDER, readSample } from '../inputs/samples.ts'
 import { errorsIn, rehearse } from '../rehearse.ts'
+import { type ConsumerSwitch, findConsumerSwitch, topicsReadIn } from './consumer-switch.ts'
 import { Exploration, isTopicName } from './exploration.ts'
 import { InputChoices, type Sample, UndecidedSample } from './input-choices.ts'
 import { hasStarted, lineUp } from './line-up.ts'
@@ -53,30 +54,39 @@ export interface InitOptions {
   readonly samples?: readonly GivenSample[]
   /** These win over the variables of the project. */
   readonly env?: Variables
+  /** Whether it takes all programs of the folder, however many they are. Default: it asks if there are many. */
+  readonly takesAll?: boolean
 }
 
 const EMPTY_SAMPLE = `{"key": "key-{n}", "value": {"id": "key-{n}", "todo": "${PLACEHOLDER}"}}\n`
 const EMPTY_SAMPLES_MAX = 5
 /** So many faults are run to measure their time. */
 const TIMED_RUNS = 3
+/** More programs are rarely one service, and trying them together takes minutes. */
+const UNASKED_PROGRAMS_MAX = 4
 
 /** @throws {ApplicationError} if no file can be written, or if the user must say where a sample goes */
 export async function writeFirstSimulation(
-  { entry, file, samples: given = [], env = {} }: InitOptions,
+  { entry, file, samples: given = [], env = {}, takesAll = false }: InitOptions,
   host: Host,
 ): Promise<FirstSimulation> {
   if (existsSync(file)) throw new ApplicationError(`${file} exists already; remove it, or name another file with --out`)
   const samples = given.map((each): Sample => ({ ...each, ...readSample(each.path) }))
   const findings: string[] = []
-  const project = withPrismaTables(readProject(entry, env), besideSimulation(file, 'schema.sql'), findings)
+  const read = readProject(entry, env, takesAll ? Infinity : UNASKED_PROGRAMS_MAX)
+  const project = withPrismaTables(read, besideSimulation(file, 'schema.sql'), findings)
   const exploration = new Exploration(project, file, host)
   const ofSamples = Object.assign({}, ...samples.map((each) => each.options))
   exploration.write(Object.keys(ofSamples).length > 0 ? { samples: ofSamples } : {})
   let alone: ApplicationRun | undefined
+  let off: ConsumerSwitch | undefined
   const all = () => secrets.hideInData([...projectFindings(exploration.project, alone), ...findings])
   findings.push(...samples.map(({ summary }) => summary))
   try {
     alone = await withMatchedTopics(exploration, await lineUp(exploration), samples)
+    off = await findConsumerSwitch(exploration, alone)
+    if (off !== undefined)
+      findings.push(`Its consumer is switched off, and is not tested. With --env ${off.setting}, it reads ${abridged(off.topics, 4)}.`)
     const choices = new InputChoices(exploration, alone)
     const canChoose = hasStarted(exploration.project, alone)
     const inputs = !canChoose
@@ -97,10 +107,12 @@ export async function writeFirstSimulation(
     return { findings: all(), size }
   } catch (error) {
     if (!(error instanceof ApplicationError)) throw error
-    const need = alone && (await variablesNeededIn(alone, exploration))
-    const options = need?.variables?.map(([name, value = 'VALUE']) => `--env ${name}=${value}`).join(' ')
+    const need = alone && off === undefined ? await variablesNeededIn(alone, exploration) : undefined
+    const settings = off === undefined ? need?.variables?.map(([name, value = 'VALUE']) => `${name}=${value}`) : [off.setting]
+    const options = settings?.map((setting) => `--env ${setting}`).join(' ')
     if (error instanceof UndecidedSample) {
-      const next = need === undefined ? [] : [secrets.hide(need.evidence), `Next: run init again with ${options}`]
+      const evidence = need === undefined ? [] : [secrets.hide(need.evidence)]
+      const next = options === undefined ? [] : [...evidence, `Next: run init again with ${options}`]
       const found = all().map((line) => `  ${line}`)
       // The file would be in the way of the command that the message suggests.
       rmSync(file)
@@ -109,19 +121,19 @@ export async function writeFirstSimulation(
       )
     }
     const lines = error.message.split('\n')
-    if (need === undefined || !lines.at(-1)!.startsWith(`Next: ${need.todo}`)) {
+    if (off === undefined && (need === undefined || !lines.at(-1)!.startsWith(`Next: ${need.todo}`))) {
       const isUnfed = Object.keys(exploration.surroundings.inputs).length === 0
       return { findings: all(), problem: error.message, next: isUnfed ? 'feed' : 'try' }
     }
     // An edit of the file would not add the topics and the hosts that only a working service shows.
     const next = `Next: delete ${file}, and run the same init with ${options}`
-    return { findings: all(), problem: lines.with(-1, next).join('\n') }
+    return { findings: all(), problem: [...lines.filter((line) => !line.startsWith('Next: ')), next].join('\n') }
   }
 }
 
 /** Returns undefined if a program reads a topic all the same. */
 async function variablesNeededIn(alone: ApplicationRun, exploration: Exploration): Promise<Need | undefined> {
-  if (alone.running.participation.parts.some(({ inputs }) => inputs.size > 0)) return undefined
+  if (topicsReadIn(alone).length > 0) return undefined
   try {
     const { need } = (await nextStepOf(await exploration.application(), alone)) ?? {}
     return need?.variables && need
@@ -295,19 +307,17 @@ async function withMatchedTopics(
   samples: readonly Sample[],
 ): Promise<ApplicationRun> {
   const { parts } = run.running.participation
-  const readIn = ({ running }: ApplicationRun) =>
-    new Set(running.participation.parts.flatMap(({ inputs }) => [...inputs]))
   const named = samples
     .flatMap(({ target, topics }) => target ?? topics)
-    .filter((name) => isTopicName(name) && !readIn(run).has(name))
+    .filter((name) => isTopicName(name) && !topicsReadIn(run).includes(name))
   if (named.length === 0 || !parts.some(({ isConsumer }) => isConsumer)) return run
   const { topics } = exploration.surroundings
   exploration.write({ topics: [...new Set([...topics, ...named])] })
   const next = await exploration.runWith({})
-  const read = readIn(next)
+  const read = topicsReadIn(next)
   exploration.write({
     topics: exploration.surroundings.topics.filter(
-      (topic) => read.has(topic) || topics.includes(topic) || !named.includes(topic),
+      (topic) => read.includes(topic) || topics.includes(topic) || !named.includes(topic),
     ),
   })
   return next

@@ -84,8 +84,11 @@ const COMPILED_ENTITIES = /\bentities: *\[\s*['"`](\.\/)?(dist|build)\//
 /** The feeder and the setup are processes too. */
 const PROGRAMS_MAX = PROCESSES_MAX - 2
 
-/** `named` is the entry, or the service's folder. `env` wins over the project's variables. @throws {ApplicationError | ProjectError} */
-export function readProject(named = '.', env: Variables = {}): Project {
+/**
+ * `named` is the entry, or the service's folder. `env` wins over the project's variables. If a folder has more programs than
+ * `unaskedMax`, the error asks which to take. @throws {ApplicationError | ProjectError}
+ */
+export function readProject(named = '.', env: Variables = {}, unaskedMax = Infinity): Project {
   if (!existsSync(named)) throw refusal(`${named} is not a file`, resolve('.'))
   const compose = composeOf(isFile(named) ? projectOf(named) : resolve(named))
   const found = findPrograms(named, compose)
@@ -95,6 +98,8 @@ export function readProject(named = '.', env: Variables = {}): Project {
   const apart = all.filter((each) => each.hasPostgres && !sharesDatabase(each, holder!))
   if (apart.length > 0 && !isFile(named) && findEntry(resolve(named)) === undefined) throw choiceOfService(all)
   const together = all.filter((each) => !apart.includes(each))
+  const entries = [...new Set(together.map((each) => portablePath(each.found.entry)))]
+  if (entries.length > unaskedMax) throw choiceOfProgram(entries, named)
   const taken = together.slice(0, PROGRAMS_MAX)
   const union = (field: 'own' | 'files' | 'sources') => [...new Set(taken.flatMap((each) => each[field]))]
   const uses = (pattern: RegExp) => taken.some((each) => each.uses(pattern))
@@ -231,6 +236,17 @@ function choiceOfService(all: readonly ReadProgram[]): ApplicationError {
   const commands = new Set(all.map(({ folder }) => `\n  ${initOf(portablePath(folder) || '.')}`))
   return new ApplicationError(
     `this folder has several services, and nothing says that they share a database; test them one at a time, with the options that you have given:${[...commands].join('')}`,
+  )
+}
+
+function choiceOfProgram(entries: readonly string[], folder: string): ApplicationError {
+  const all = `${folder === '.' ? `${samsaCommand()} init` : initOf(folder)} --all`
+  return new ApplicationError(
+    [
+      `this folder has ${entries.length} programs; name the one to test, with the options that you have given:`,
+      ...entries.map((entry) => `  ${initOf(entry)}`),
+      `If they work together, take them all, which can take minutes:\n  ${all}`,
+    ].join('\n'),
   )
 }
 

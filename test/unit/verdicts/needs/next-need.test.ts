@@ -51,6 +51,8 @@ test.for<[Partial<Symptoms>, string | undefined]>([
   [{ env: { CONSUMER_ENABLED: 'false' }, hasFetched: true }, undefined],
   [{ env: { KAFKA_SSL_ENABLED: 'false', KAFKA_ENABLE_AUTO_COMMIT: 'false', CACHE_ENABLED: 'false' } }, undefined],
   [{ env: { KAFKA_ENABLED: 'true' }, reads: [{ name: 'KAFKA_ENABLED', value: 'false', file: 'a.py' }] }, undefined],
+  [{ reads: [{ name: 'RUN_CONSUMER', value: '', file: 'a.py' }], hasProduced: true }, 'set RUN_CONSUMER=true'],
+  [{ reads: [{ name: 'KAFKA_ENABLED', value: '', file: 'a.py' }], hasProduced: true }, undefined],
   [{ env: { ENABLE_ORDER_CONSUMER: 'off' } }, 'set ENABLE_ORDER_CONSUMER=on'],
   [{ env: { SPRING_KAFKA_LISTENER_AUTO_STARTUP: 'false' } }, 'set SPRING_KAFKA_LISTENER_AUTO_STARTUP=true'],
   [{ env: { OUTBOX_POLLING_ENABLED: 'false' }, hasFetched: true }, 'set OUTBOX_POLLING_ENABLED=true'],
