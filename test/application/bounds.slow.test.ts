@@ -1,6 +1,7 @@
 /** Faults that last, and services that are busy. Each wrong service passes the short fault that is most like its own. */
 
 import { describe, expect, test } from 'vitest'
+import { everyNth } from '../support/amount.ts'
 import { right, searched } from './cell-search.ts'
 
 const CHARGE = 'billing: POST bank.example/charges'
@@ -23,7 +24,13 @@ describe('an outage', { timeout: 120_000 }, () => {
     const tryCell = await searched(running('{ eachMessage: (payload) => tries(30, () => bill(payload)) }'), short)
     expect(await tryCell(`${CHARGE}, refuse`)).toBe('passed')
     expect(await tryCell(`${CHARGE}, outage`)).toMatch(/^LOST/)
-    expect(tryCell.search.bounds).toEqual({ outageMs: 200_000, attempts: 1000, backlogRecords: 80, watchedMs: 360_000 })
+    expect(tryCell.search.bounds).toEqual({
+      outageMs: 200_000,
+      attempts: 1000,
+      exits: 6,
+      backlogRecords: 80,
+      watchedMs: 360_000,
+    })
   })
 
   test('of responses gives a slow retry its whole time after the last lost one', async () => {
@@ -58,6 +65,57 @@ describe('an outage', { timeout: 120_000 }, () => {
     const tryCell = await searched(running(`{ eachMessage: ${handler} }`), short)
     expect(await tryCell(`${CHARGE}, outage`)).toBe('passed')
     expect(await tryCell('billing: send to orders.dlq, refuse')).toMatch(/^LOST/)
+  })
+})
+
+describe('an outage or a hang', { timeout: 120_000 }, () => {
+  test('outlasts a service that counts its attempts across restarts', async () => {
+    const handler = `async (payload) => {
+      const fs = require('fs')
+      const path = '/tmp/attempts-' + payload.message.key
+      fs.appendFileSync(path, 'x')
+      if (fs.readFileSync(path).length <= 3) await bill(payload).catch(() => process.exit(1))
+    }`
+    const tryCell = await searched(running(`{ eachMessage: ${handler} }`), short)
+    expect(await tryCell(`${CHARGE}, refuse`)).toBe('passed')
+    expect(await tryCell(`${CHARGE}, outage`)).toMatch(/^LOST/)
+  })
+
+  test('is not ended by a server that closes its idle connection', async () => {
+    const sibling = "require('http').createServer((request, response) => response.end()).listen(80)"
+    const handler = `async (payload) => {
+      const options = { method: 'PUT', signal: AbortSignal.timeout(30_000) }
+      const isDone = await fetch('http://store/orders/' + payload.message.key, options).then(
+        (response) => response.text().then(() => true),
+        (error) => error.name === 'TimeoutError' ? false : process.exit(1),
+      )
+      if (isDone) await bill(payload)
+    }`
+    const tryCell = await searched(running(`{ eachMessage: ${handler} }`), { ...short, sibling })
+    expect(await tryCell('billing: PUT store/orders/*, hang')).toMatch(/^LOST/)
+  })
+})
+
+describe('a dependency that is away at the start', { timeout: 120_000 }, () => {
+  const AT_START = 'billing: bank.example, all requests, outage-at-start'
+  const starting = (whenAway: string) =>
+    helpers +
+    patient.replace('if (order === undefined)', 'if (order === undefined || !hasBank)').replace(
+      'producer.connect()',
+      `let hasBank = true
+      const ping = async () => { if (!(await fetch('https://bank.example/ping')).ok) throw new Error('away') }
+      tries(10, ping).then(async (isThere) => { if (!isThere) { ${whenAway} } }).then(() => producer.connect())`,
+    )
+
+  test('shows a service that goes on without it', async () => {
+    const tryCell = await searched(starting('hasBank = false'), short)
+    expect(await tryCell(`${CHARGE}, outage`)).toBe('passed')
+    expect(await tryCell(AT_START)).toMatch(/^LOST/)
+  })
+
+  const reactions = ['process.exit(1)', 'await tries(Infinity, ping)']
+  test.for(everyNth(2, reactions))('is survived with %s', async (whenAway) => {
+    expect(await (await searched(starting(whenAway), short))(AT_START)).toBe('passed')
   })
 })
 

@@ -60,10 +60,12 @@ test('a service that cannot start gets its file, and the reason', async () => {
   expect((await init()).problem).toContain('BANK is not set')
 })
 
-test.for(everyNth(2, [
-  ["process.env.ROLE === 'orders'", 'ROLE=orders'],
-  ["['1', 'true'].includes(((name) => process.env[name])('WITH_BILLING'))", 'WITH_BILLING=true'],
-]))('a consumer that needs %s gets its variable named, although no file has it', async ([condition, setting]) => {
+test.for(
+  everyNth(2, [
+    ["process.env.ROLE === 'orders'", 'ROLE=orders'],
+    ["['1', 'true'].includes(((name) => process.env[name])('WITH_BILLING'))", 'WITH_BILLING=true'],
+  ]),
+)('a consumer that needs %s gets its variable named, although no file has it', async ([condition, setting]) => {
   enterProject(
     {},
     {

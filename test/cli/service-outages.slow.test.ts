@@ -31,9 +31,10 @@ function begin(traits: string, options: string) {
 
 const chaos = (traits: string, options: string) => begin(traits, options).result
 
-/** Returns the option for it. */
-async function startDepot(): Promise<string> {
+/** Returns the option for it. With `idleMs`, it closes idle connections. */
+async function startDepot(idleMs = 0): Promise<string> {
   const depot = createServer((_, response) => response.end()).listen(0, '127.0.0.1')
+  depot.timeout = idleMs
   onTestFinished(() => void depot.close())
   await once(depot, 'listening')
   return `--dependency depot=127.0.0.1:${(depot.address() as AddressInfo).port}`
@@ -50,14 +51,29 @@ test('an outage or a hang of an output outlasts a service that gives up, and a p
   expect(results[3].stdout).toMatch(/Bounds: outages of up to 6 s, no backlog.*PASSED 2 of 2/s)
 })
 
-test('the outage of a dependency ends when the service exits or parks its inputs', async () => {
+test('the outage of a dependency ends when the service keeps exiting or parks its inputs', async () => {
   const depot = await startDepot()
   const results = await Promise.all([
     chaos('times-out', `${depot} --only hang-dependency`),
-    chaos('exits', `${depot} --only dependency-down --outage 1h`),
+    chaos('exits-at-once', `${depot} --only dependency-down --outage 1h`),
     chaos('parks', `${depot} --only dependency-down --outage 1h --dead-letters errors`),
   ])
   expect(results).toMatchObject([LOST, PASSED, { code: 0 }])
+})
+
+test('a fault outlasts the idle timeout of a server, and the exits of a service that counts its attempts', async () => {
+  const depot = await startDepot(3000)
+  const results = await Promise.all([
+    chaos('exits-or-times-out', `${depot} --only hang-dependency --outage 10s`),
+    chaos('counts-attempts', `${depot} --only dependency-down --outage 1h`),
+  ])
+  expect(results).toMatchObject([LOST, LOST])
+})
+
+test('a service must not go on without a dependency that is down at its start', async () => {
+  const options = `${await startDepot()} --only start-without-dependency --outage 3s --patience 10s`
+  const results = await Promise.all([chaos('checks-depot goes-on', options), chaos('checks-depot', options)])
+  expect(results).toMatchObject([LOST, PASSED])
 })
 
 test('a hang finds an ignored timeout, although those of a batch would add up to more than its bound', async () => {

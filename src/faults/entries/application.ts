@@ -38,10 +38,12 @@ export const applicationEntries = {
   outage: {
     summary: 'a call, a statement or a send keeps failing without being executed',
     details:
-      'That lasts for `forMs`, for 1 000 attempts, or until the process exits. A send needs its `topics`. With `isSilent`, no response comes for all of `forMs`.',
+      'That lasts for `forMs`, for 1 000 attempts, or until the process has had its `exits`, by default 1. A send needs its `topics`. With `isSilent`, no response comes for all of `forMs`. With `dependency`, it begins at a time, and fails all calls and new connections of its `client` to that host, process or database.',
     targets: ['call'],
     fields: {
       forMs: { ...duration, maximum: fieldLimits.lastingMs },
+      exits: optional(integer(1, 100)),
+      dependency: optional(text),
       isSilent: optional(trueOrFalse),
       topics: optional(listOf(text, fieldLimits.partitions)),
     },

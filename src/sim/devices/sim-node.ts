@@ -111,6 +111,11 @@ export class SimNode {
     return this.#incarnation
   }
 
+  /** How many of its processes have ended. */
+  get exits(): number {
+    return this.#incarnations - (this.#incarnation === undefined ? 0 : 1)
+  }
+
   /** How the last process died, or undefined if none has. */
   get lastEnd(): 'kill' | 'powerLoss' | undefined {
     return this.#lastEnd

@@ -1,22 +1,23 @@
-/** The outages of one run. Each begins at a step of an application, and then fails every repeat of that step until it ends. */
+/**
+ * The outages of one run. One that begins at a step of an application fails every repeat of that step until it ends. One of a whole
+ * dependency fails whatever one instance asks of that.
+ */
 
 import type { InterceptedRequest, Interception } from '../../broker/handlers/interceptor.ts'
 import { apis } from '../../protocol/apis.ts'
 import { routeOf } from '../../verdicts/sites/routes.ts'
 import { respondWith } from './failed-request.ts'
 import type { StrikeOf } from './fault-kind.ts'
-import type { CallVerdict, Step } from './step.ts'
+import type { CallVerdict, OutageVictim, Step } from './step.ts'
 
 /** A service that retries without a pause would otherwise take a million events. */
 export const OUTAGE_ATTEMPTS_MAX = 1000
 
-interface Outage {
+interface Outage extends OutageVictim {
   readonly strike: StrikeOf<'outage'>
-  readonly first: Step
   readonly beganUs: number
   endUs: number
   attempts: number
-  hasExited(): boolean
 }
 
 export class Outages {
@@ -39,18 +40,24 @@ export class Outages {
     return Math.max(0, ...this.#all.map(({ beganUs, endUs }) => Math.ceil((endUs - beganUs) / 1000)))
   }
 
-  /** `hasExited` tells whether the process that takes the first step has ended since. */
-  begin(strike: StrikeOf<'outage'>, first: Step, hasExited: () => boolean): void {
+  begin(strike: StrikeOf<'outage'>, victim: OutageVictim): void {
     const beganUs = this.#nowUs()
-    this.#all.push({ strike, first, beganUs, endUs: beganUs + strike.forMs * 1000, attempts: 0, hasExited })
+    this.#all.push({ strike, beganUs, endUs: beganUs + strike.forMs * 1000, attempts: 0, ...victim })
   }
 
   onStep(step: Step): CallVerdict | undefined {
     if (step.step !== 'effect' || step.when !== 'before') return undefined
-    const outage = this.#active().find(
-      ({ first }) => first.process === step.process && first.name === step.name && routeIn(first) === routeIn(step),
-    )
+    const isRepeat = ({ first }: Outage) =>
+      first?.process === step.process && first.name === step.name && routeIn(first) === routeIn(step)
+    const outage = this.#active().find(isRepeat) ?? this.#ofDependency(step.instance, step.name!)
     return outage && { delayMs: 0, isLost: false, isRefused: true, heldMs: Math.ceil(this.#fail(outage) / 1000) }
+  }
+
+  /** Counts an attempt of an instance to connect to a database, and returns true if it fails. */
+  refuses(instance: string, database: string): boolean {
+    const outage = this.#ofDependency(instance, database)
+    if (outage !== undefined) this.#fail(outage)
+    return outage !== undefined
   }
 
   /** Every client retries the error, whatever its `acks` is. */
@@ -72,6 +79,10 @@ export class Outages {
     return outage.strike.isSilent === true ? outage.endUs - this.#nowUs() : 0
   }
 
+  #ofDependency(instance: string, name: string): Outage | undefined {
+    return this.#active().find((outage) => outage.instance === instance && outage.strike.dependency === name)
+  }
+
   #active(): readonly Outage[] {
     this.#endEarly()
     return this.#all.filter(({ endUs }) => this.#nowUs() < endUs)
@@ -80,7 +91,7 @@ export class Outages {
   /** A silent outage does not end early, because other instances may still wait for its end. */
   #endEarly(): void {
     for (const outage of this.#all) {
-      const isOver = outage.hasExited() || outage.attempts >= OUTAGE_ATTEMPTS_MAX
+      const isOver = outage.exits() >= (outage.strike.exits ?? 1) || outage.attempts >= OUTAGE_ATTEMPTS_MAX
       if (isOver && outage.strike.isSilent !== true) outage.endUs = Math.min(outage.endUs, this.#nowUs())
     }
   }

@@ -50,3 +50,13 @@ export interface CallVerdict {
   /** The receiver responds with an error, and does nothing. Default: false. */
   readonly isRefused?: boolean
 }
+
+/** The process that meets an outage. */
+export interface OutageVictim {
+  /** The name of its instance. */
+  readonly instance: string
+  /** Undefined for the outage of a whole dependency. */
+  readonly first: Step | undefined
+  /** How often it has exited since the outage began. */
+  exits(): number
+}

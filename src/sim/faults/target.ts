@@ -6,7 +6,7 @@ import type { SimulatedMachines } from '../devices/simulated-machines.ts'
 import type { LogRestorer } from './backup/log-restorer.ts'
 import type { MetadataRestorer } from './backup/metadata-restorer.ts'
 import type { LossBudget } from './loss-budget.ts'
-import type { Step } from './step.ts'
+import type { OutageVictim } from './step.ts'
 import type { Stranger } from './stranger/stranger.ts'
 
 /** The surroundings of all faults of a run. */
@@ -28,7 +28,9 @@ export interface Target extends FaultEnvironment {
   /** The id of a node, or of a client's machine. */
   readonly node: number
   readonly budget: LossBudget
-  readonly outages: { begin(strike: FaultIn<'application', 'outage'>, first: Step, hasExited: () => boolean): void }
+  readonly outages: {
+    begin(strike: FaultIn<'application', 'outage'>, victim: OutageVictim): void
+  }
   /** Keys the draws of what a crash loses. */
   readonly faultId: number
   /** Returns the broker process of a node. Default: of this one. */

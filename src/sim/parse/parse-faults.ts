@@ -220,7 +220,8 @@ function clientProblem({ client, node, strike }: Fault, at: JsonPath, hasService
   if (node !== undefined)
     return { at: place, problem: `${placeOf(place)} and node cannot both be given: a fault has one target` }
   const { targets } = kindOf(strike)
-  if (targets.includes('client') || (targets.includes('process') && hasServices)) return undefined
+  const isAtProcess = targets.includes('process') || (strike.kind === 'outage' && strike.dependency !== undefined)
+  if (targets.includes('client') || (isAtProcess && hasServices)) return undefined
   const ofClients = faultKinds.filter((each) => each.targets.includes('client')).map(({ kind }) => kind)
   return {
     at: place,
@@ -229,14 +230,18 @@ function clientProblem({ client, node, strike }: Fault, at: JsonPath, hasService
 }
 
 /** A kind that only acts on the disk operation, message or effect that triggers it would do nothing with another trigger. */
-function triggerProblem({ trigger, strike }: Fault, at: JsonPath): Problem | undefined {
+function triggerProblem({ trigger, strike, client }: Fault, at: JsonPath): Problem | undefined {
   const { inject, onDisk, onCall, onRequest } = kindOf(strike)
+  if (strike.kind === 'outage' && strike.dependency !== undefined) {
+    if (trigger.on !== 'time') return wrong(trigger.on, [...at, 'trigger', 'on'], 'time for the outage of a dependency')
+    return client === undefined ? wrong(client, [...at, 'client'], 'the instance that meets the outage') : undefined
+  }
   const ofMessage = onRequest === undefined ? ['request', 'response'] : ['request']
   const needed = onDisk !== undefined ? ['disk'] : onCall !== undefined ? ['step'] : ofMessage
   const precedes = strike.kind === 'held-call' || strike.kind === 'refused-call' || strike.kind === 'outage'
   if (precedes && trigger.on === 'step' && trigger.when !== 'before')
     return wrong(trigger.when, [...at, 'trigger', 'when'], `before for ${strike.kind}`)
-  if (inject !== undefined || needed.includes(trigger.on)) return undefined
+  if ((inject !== undefined && onCall === undefined) || needed.includes(trigger.on)) return undefined
   return wrong(trigger.on, [...at, 'trigger', 'on'], `${needed.join(' or ')} for ${strike.kind}`)
 }
 

@@ -170,6 +170,8 @@ export interface ProgramContext {
   nameOf(node: number): string | undefined
   /** Reports a step of an application. Returns undefined if it triggers no fault; otherwise it must wait for a later event. */
   onStep(step: Step): CallVerdict | undefined
+  /** Reports that an instance connects to a database. Returns true if an outage refuses that. */
+  refusesConnection(instance: string, database: string): boolean
   /** Reports a violation, which ends the run after the current event. */
   fail(failure: CheckFailed): void
   /** Virtual time. */

@@ -265,6 +265,7 @@ export class Run implements RunContext {
         timeline,
         nameOf: (node) => this.programs.nameOf(node),
         onStep: (step) => this.faults.onStep(step),
+        refusesConnection: (instance, database) => this.faults.outages.refuses(instance, database),
         fail: (failure) => this.failed(failure),
         nowUs: () => machines.loop.nowUs,
         covered: (what) => this.covered(what),

@@ -26,6 +26,7 @@ export type Mistake =
   | 'retried-commit'
   | 'unhandled-error'
   | 'reset-at-start'
+  | 'degraded-start'
   | 'skipped-backlog'
   | 'weak-acks'
 

@@ -109,6 +109,9 @@ function ofLoss(evidence: Evidence, order: StepOrder, step = order.missing()!): 
   const receives = (some: readonly TrailStep[]) =>
     some.some(({ kind, process }) => kind === 'receive' && process === step.process)
   if (receives(healthy) && !receives(evidence.steps)) return ofStoppedConsumer(evidence)
+  const isAttempt = (each: TrailStep) => each.site === step.site && (each.fate !== undefined || order.isOfHurt(each))
+  if (evidence.isAtStart && !evidence.steps.some(isAttempt))
+    return { mistake: 'degraded-start', step, isTentative: true }
   const isUnheard = disturbance === 'broker' ? acks.some((each) => each >= 0) : acks.includes(0)
   if (step.kind === 'send' && isUnheard) return { mistake: 'weak-acks', step }
   if (disturbance === 'delay' || disturbance === 'race') {

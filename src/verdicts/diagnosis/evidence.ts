@@ -49,6 +49,8 @@ export interface Evidence {
   /** See `RefusedCommits`. */
   readonly refusedCommits: number
   readonly disturbance: Disturbance
+  /** Set if the outage has begun before the process started. */
+  readonly isAtStart?: boolean
   readonly steps: readonly TrailStep[]
   /** The steps of a run without faults that got one input at a time, and then stayed idle. */
   readonly healthy: readonly TrailStep[]

@@ -136,6 +136,10 @@ const words: Readonly<Record<Mistake, (terms: Terms) => Words>> = {
     `All that ${named(step)} had stored is gone after a restart, so the process drops or empties its tables when it starts.`,
     'Create only what is missing at a start, as with CREATE TABLE IF NOT EXISTS, and remove nothing.',
   ],
+  'degraded-start': ({ step }) => [
+    `The process started while its dependency was away, and then finished inputs without attempting ${named(step)}.`,
+    'Do not go on without the dependency. Keep trying to connect before you take any input, or exit with an error.',
+  ],
   'stopped-consumer': ({ client }) => [
     'The consumer has stopped after the fault, and nothing has started it again.',
     client.exit,

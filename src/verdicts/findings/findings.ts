@@ -19,6 +19,7 @@ export interface Finding {
 /** These also show most mistakes that a short fault shows, and in another guise: a swallowed error gives up after one attempt. */
 const LASTING_FAULTS: readonly SiteFault[] = [
   'outage',
+  'outage-at-start',
   'hang',
   'overtake',
   'backlog',

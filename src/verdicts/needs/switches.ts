@@ -49,7 +49,9 @@ export function switchesOf(symptoms: Symptoms, unset: readonly string[]): readon
       value ? { name, value, origin: `${name} is ${value} by default, in ${file}` } : [],
     ),
     ...own.flatMap(({ name, file }) =>
-      mayBeOff(name) && unset.includes(name) ? { name, value: '', origin: `${file} reads ${name}, which nothing sets` } : [],
+      mayBeOff(name) && unset.includes(name)
+        ? { name, value: '', origin: `${file} reads ${name}, which nothing sets` }
+        : [],
     ),
   ]
   return settings.flatMap(({ name, value, origin }) => {

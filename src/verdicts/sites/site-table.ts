@@ -30,12 +30,16 @@ export const siteFaults = {
   backlog: { words: 'kill in a backlog', finds: 'a batch that is committed before all of it is done' },
   'stop-in-hang': { words: 'SIGTERM in a hang', finds: 'a shutdown that stops waiting, and commits' },
   'stop-in-outage': { words: 'SIGTERM in an outage', finds: 'a shutdown that stops retrying, and commits' },
+  'outage-at-start': { words: 'take down at the start', finds: 'a service that goes on without its dependency' },
 } as const
 
 export type SiteFault = keyof typeof siteFaults
 
 /** For `lose-retries`. MongoDB's drivers retry once, and HTTP clients usually two or three times. */
 export const LOST_RETRIES = 3
+
+/** An outage ends when the process has exited this often. That outlasts a service that counts five attempts across its restarts. */
+export const OUTAGE_EXITS_MAX = 6
 
 export interface Cell {
   /** `billing: send to invoices`. */
@@ -64,6 +68,16 @@ export type SiteTable = readonly CellResult[]
 /** `kill after`, or the name of an error. */
 export function faultWords({ fault, error, isExecuted }: Cell): string {
   return isExecuted ? `${error} (executed)` : (error ?? siteFaults[fault].words)
+}
+
+/** Whether its fault is meant to last as long as the bounds of a verdict say. */
+export function isOutage({ fault }: Cell): boolean {
+  return fault === 'outage' || fault === 'outage-at-start' || fault === 'hang'
+}
+
+/** The site of the faults that hit a whole dependency. */
+export function allRequestsTo(dependency: string): string {
+  return `${dependency}, all requests`
 }
 
 /** The name of a site without the number of its pass, as in `(1 of 2)`. */

@@ -20,6 +20,7 @@ export const effectFaults: Readonly<Record<string, readonly string[]>> = {
   'outlast-session': ['pause'],
   race: ['race'],
   outage: ['output-down', 'dependency-down'],
+  'outage-at-start': ['start-without-dependency'],
   hang: ['hang-output', 'hang-dependency'],
   overtake: ['overtake-output', 'overtake-dependency'],
   backlog: ['kill-in-backlog'],

@@ -11,7 +11,7 @@ import { goneClause, namesCell } from '../../../verdicts/findings/finding-id.ts'
 import type { Bounds } from '../../../verdicts/report/bounds.ts'
 import { shortfallOf } from '../../../verdicts/report/completeness.ts'
 import { applicable, inState } from '../../../verdicts/report/table-report.ts'
-import type { CellResult, SiteTable } from '../../../verdicts/sites/site-table.ts'
+import { type CellResult, isOutage, type SiteTable } from '../../../verdicts/sites/site-table.ts'
 import { groupBy } from '../../../world/maps.ts'
 import { isChosen, seedsByDefault } from '../../seed-choice.ts'
 import { replayCommand } from '../causes.ts'
@@ -34,12 +34,15 @@ export function boundsOf(report: ChaosReport): Bounds | undefined {
   if (bounds === undefined) return undefined
   const results = resultsBySeed(report)
   const tried = cells.filter((_, index) => ['passed', 'failed'].includes(results[index]!.state))
-  const outagesMs = tried.flatMap(({ chain }) =>
-    chain.flatMap(({ strike }) => (strike.kind === 'outage' ? strike.forMs : [])),
-  )
+  const outagesMs = tried
+    .filter(isOutage)
+    .map(({ chain }) => chain.flatMap(({ strike }) => (strike.kind === 'outage' ? strike.forMs : [])).at(-1) ?? 0)
+  const outageMs = Math.min(bounds.outageMs, Math.max(0, ...outagesMs))
+  const shortestMs = Math.min(outageMs, ...outagesMs)
   return {
     ...bounds,
-    outageMs: Math.min(bounds.outageMs, Math.max(0, ...outagesMs)),
+    outageMs,
+    ...(shortestMs < outageMs && { shortestMs }),
     backlogRecords: tried.some(({ fault }) => fault === 'backlog') ? bounds.backlogRecords : 0,
   }
 }
@@ -63,10 +66,14 @@ function ownCells(report: ChaosReport): readonly CellResult[] {
   return resultsBySeed(report).filter((cell, index) => isOwn(index + 1) && isChosen(cell, only))
 }
 
-/** Says which ids of `only` were not tried, or which parts of an extension were not used. `--allow-incomplete` does not excuse that. */
+/**
+ * Says which ids of `only` were not tried, which parts of an extension were not used, or that no cell applies. `--allow-incomplete` does
+ * not excuse that.
+ */
 export function missedClause(report: ChaosReport): string | undefined {
   if (report.extension !== undefined)
     return report.broken.length > 0 ? undefined : printable(unusedParts(report).join('; ')) || undefined
+  if (report.search?.cells.length === 0) return 'the simulation rules out every fault of the table'
   if (report.only === undefined) return undefined
   const table = tableOf(report) ?? []
   const clauses = report.only.flatMap((id) => {

@@ -1,7 +1,9 @@
 /** Simulates the faults of what an application uses outside Kafka. */
 
 import type { applicationEntries } from '../../../faults/entries/application.ts'
-import type { Injectors } from '../fault-kind.ts'
+import type { Injectors, StrikeOf } from '../fault-kind.ts'
+import type { Step } from '../step.ts'
+import type { Target } from '../target.ts'
 import { drawLongMs } from './durations.ts'
 
 export const applicationInjectors: Injectors<typeof applicationEntries> = {
@@ -32,14 +34,19 @@ export const applicationInjectors: Injectors<typeof applicationEntries> = {
   },
   outage: {
     needs: 'application',
-    onCall(strike, step, { outages, machines, node }) {
-      const { incarnation } = machines.node(node)
-      outages.begin(strike, step, () => machines.node(node).incarnation !== incarnation)
+    inject: (strike, target) => beginOutage(strike, target, undefined),
+    onCall(strike, step, target) {
+      beginOutage(strike, target, step)
       return { delayMs: 0, isLost: false }
     },
     disturbs: () => ({ nodes: [], forMs: 0, process: 'running' }),
-    describe: ({ forMs, isSilent, topics }, victim) =>
-      `${topics === undefined ? `a call${victim.of} and its repeats` : `the sends to ${topics.join(' and ')}`} ${isSilent === true ? `get no response for ${forMs} ms` : `fail for ${forMs} ms, or until ${victim.name} exits`}`,
+    describe({ forMs, exits = 1, dependency, isSilent, topics }, victim) {
+      const calls =
+        dependency === undefined ? `a call${victim.of} and its repeats` : `the calls${victim.of} to ${dependency}`
+      const what = topics === undefined ? calls : `the sends to ${topics.join(' and ')}`
+      if (isSilent === true) return `${what} get no response for ${forMs} ms`
+      return `${what} fail for ${forMs} ms, or until ${victim.name} exits${exits === 1 ? '' : ` ${exits} times`}`
+    },
   },
   'database-restart': {
     needs: 'application',
@@ -47,4 +54,10 @@ export const applicationInjectors: Injectors<typeof applicationEntries> = {
     disturbs: ({ downMs }) => ({ nodes: [], forMs: downMs, process: 'running' }),
     describe: ({ database, downMs }) => `the database ${database} restarts, and is down for ${downMs} ms`,
   },
+}
+
+function beginOutage(strike: StrikeOf<'outage'>, { outages, machines, node }: Target, first: Step | undefined): void {
+  const machine = machines.node(node)
+  const earlier = machine.exits
+  outages.begin(strike, { instance: machine.hostName, first, exits: () => machine.exits - earlier })
 }

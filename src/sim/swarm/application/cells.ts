@@ -13,7 +13,7 @@ import type { Strike } from '../../faults/kinds/table.ts'
 import { RESPOND, type RequestStep } from '../../faults/step.ts'
 import { afterMs, beside, type Chain } from '../faults/chain.ts'
 import { backlogChains, heldAndKilled, kill, stoppedAt } from './busy-cells.ts'
-import { outageChains, restartCell } from './outage-cells.ts'
+import { outageChains, restartCell, startCell } from './outage-cells.ts'
 import { type ApplicationProfile, bareCell, type PlannedCell, processFaults, type SiteSearch } from './profile.ts'
 import type { GapSite, RequestSite, Sites, StepSite, StepTrigger } from './sites.ts'
 
@@ -53,6 +53,7 @@ export function cellsOf(sites: Sites, profile: ApplicationProfile): Omit<SiteSea
     ...(profile.fedTables ?? []).flatMap(rowCells),
     ...sites.steps.flatMap((site) => stepCells(site, sites, profile)),
     ...sites.steps.flatMap((site) => databaseCells(site, sites, profile)),
+    ...startCells(sites, profile),
     ...(sites.gaps ?? []).flatMap((site) => gapCells(site, profile)),
     ...sites.requests
       .flatMap(requestCells)
@@ -147,6 +148,16 @@ function databaseCells(at: StepSite, sites: Sites, profile: ApplicationProfile):
   const cell = restartCell(at, sites)
   const lost: Chain = [{ trigger: at.before, strike: { kind: 'lost-call' } }]
   return cell === undefined ? [] : [{ cell, reason: exclusionOf(lost, at.before.process, profile) }]
+}
+
+/** A process may rightly exit at such a start, so the cell is ruled out with its kills too. */
+function startCells(sites: Sites, profile: ApplicationProfile): readonly Candidate[] {
+  return (sites.outageMs === 0 ? [] : (sites.dependencies ?? [])).map((dependency) => {
+    const { instances } = profile.processes.find(({ name }) => name === dependency.process)!
+    const cell = startCell(dependency, instances, sites)
+    const withExit: Chain = [...cell.chain, { trigger: afterMs(0), strike: kill }]
+    return { cell, reason: exclusionOf(withExit, dependency.process, profile) }
+  })
 }
 
 /** Slow timers fire during an outage. And only they show the loss of what a process has kept in memory when an input was done. */

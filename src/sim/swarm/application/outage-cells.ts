@@ -1,12 +1,12 @@
 /** The faults that outlast a service's patience. Their runs are long, so only some sites get them. */
 
-import { type SiteFault, stepOfSite } from '../../../verdicts/sites/site-table.ts'
+import { allRequestsTo, OUTAGE_EXITS_MAX, type SiteFault, stepOfSite } from '../../../verdicts/sites/site-table.ts'
 import { planLimits } from '../../checks/limits.ts'
 import { GRACE_MS } from '../../programs/running-programs.ts'
 import { afterMs, type Chain } from '../faults/chain.ts'
 import { cleanRestart, kill } from './busy-cells.ts'
 import type { PlannedCell } from './profile.ts'
-import type { Sites, StepSite } from './sites.ts'
+import type { Sites, StepSite, UsedDependency } from './sites.ts'
 
 /** For the sites that do not stand for their dependency. */
 const SHORT_MS = 120_000
@@ -23,8 +23,9 @@ export function outageChains(at: StepSite, { steps, outageMs }: Sites): Partial<
   const first = steps.find(({ site }) => stepOfSite(site) === stepOfSite(at.site))
   if (outageMs === 0 || topics === undefined || at !== first) return {}
   const strike = { kind: 'outage', forMs: outageMs, ...(topics.length > 0 && { topics }) } as const
+  const lasting = { ...strike, exits: OUTAGE_EXITS_MAX }
   if (!standsForDependency(at, steps))
-    return { outage: [{ trigger, strike: { ...strike, forMs: Math.min(outageMs, SHORT_MS) } }] }
+    return { outage: [{ trigger, strike: { ...lasting, forMs: Math.min(outageMs, SHORT_MS) } }] }
   const hangMs = Math.min(outageMs, planLimits.timeMs)
   const hang: Chain = [
     { trigger, strike: { ...strike, forMs: hangMs + 1000, isSilent: true } },
@@ -33,7 +34,7 @@ export function outageChains(at: StepSite, { steps, outageMs }: Sites): Partial<
   const untilStopped = { ...strike, forMs: Math.min(outageMs, SIGNAL_AFTER_MS + GRACE_MS + 500) }
   const signal = { trigger: afterMs(SIGNAL_AFTER_MS), client, strike: cleanRestart }
   return {
-    outage: [{ trigger, strike }],
+    outage: [{ trigger, strike: lasting }],
     hang,
     'stop-in-hang': [{ trigger, strike: { ...untilStopped, isSilent: true } }, signal],
     'stop-in-outage': [{ trigger, strike: untilStopped }, signal],
@@ -47,10 +48,25 @@ export function restartCell(at: StepSite, { steps }: Sites): PlannedCell | undef
     return undefined
   const database = trigger.name!.split(' ', 1)[0]!
   return {
-    site: `${trigger.process}: ${database}, all requests`,
+    site: `${trigger.process}: ${allRequestsTo(database)}`,
     fault: 'close',
     chain: [{ trigger, strike: { kind: 'database-restart', database, downMs: RESTART_MS } }],
     input: { burst: 'after-fault' },
+  }
+}
+
+/** Each instance of the process starts without the dependency. */
+export function startCell(
+  { process, name }: UsedDependency,
+  instances: readonly string[],
+  { outageMs, timerMs }: Sites,
+): PlannedCell {
+  const strike = { kind: 'outage', forMs: outageMs, exits: OUTAGE_EXITS_MAX, dependency: name } as const
+  return {
+    site: `${process}: ${allRequestsTo(name)}`,
+    fault: 'outage-at-start',
+    chain: instances.map((client) => ({ trigger: afterMs(0), client, strike })),
+    ...(timerMs !== undefined && { input: { timerMs } }),
   }
 }
 

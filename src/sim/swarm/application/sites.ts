@@ -47,11 +47,19 @@ export interface RequestSite {
   readonly errors: readonly { readonly error: InjectedError; readonly request: Trigger }[]
 }
 
+/** A database, a host, another process or an `effect` that a process uses, at its start or later. */
+export interface UsedDependency {
+  readonly process: string
+  readonly name: string
+}
+
 export interface Sites {
   readonly steps: readonly StepSite[]
   /** Default: none. */
   readonly gaps?: readonly GapSite[]
   readonly requests: readonly RequestSite[]
+  /** Default: none. */
+  readonly dependencies?: readonly UsedDependency[]
   /** The topics that samsa feeds. */
   readonly fedTopics: readonly string[]
   /** The entries of `ignore`, of which some rule out faults. */

@@ -7,7 +7,7 @@ import { nounOf } from '../../../verdicts/outcome/outcome.ts'
 import type { Bounds } from '../../../verdicts/report/bounds.ts'
 import { INCOMPLETE, shortfallOf } from '../../../verdicts/report/completeness.ts'
 import { applicable, inState } from '../../../verdicts/report/table-report.ts'
-import type { CellResult } from '../../../verdicts/sites/site-table.ts'
+import { type CellResult, isOutage, OUTAGE_EXITS_MAX } from '../../../verdicts/sites/site-table.ts'
 import { scopeOf, scopeSentences, unjudgedOf, warningsOf } from './effects/coverage.ts'
 import { warningSentences } from './exits.ts'
 import { onlyOptions } from './round-names.ts'
@@ -129,12 +129,17 @@ function roundCount(sites: readonly CellResult[]): string {
 }
 
 function boundsOf({ test }: Service, played: readonly PlayedRound[]): Bounds {
-  const passed = played.filter(({ result }) => result.outcome === 'passed')
-  const hasOutage = passed.some(({ planned }) => planned?.cell.fault === 'outage' || planned?.cell.fault === 'hang')
+  const passed = played.filter(({ result }) => result.outcome === 'passed' && result.note === undefined)
+  const hasOutage = passed.some(({ planned }) => planned !== undefined && isOutage(planned.cell))
   const backlogs = passed
     .flatMap(({ result }) => result.faults)
     .map((fault) => (fault.kind === 'backlog' ? fault.records : 0))
-  return { outageMs: hasOutage ? test.outageMs : 0, backlogRecords: Math.max(0, ...backlogs), watchedMs: test.settleMs }
+  return {
+    outageMs: hasOutage ? test.outageMs : 0,
+    exits: OUTAGE_EXITS_MAX,
+    backlogRecords: Math.max(0, ...backlogs),
+    watchedMs: test.settleMs,
+  }
 }
 
 /** Any round that is untried or has failed might have led to another site. */

@@ -31,6 +31,7 @@ export const roundSummaries = {
   'kill-in-backlog': 'the process starts with a backlog, and is killed after its first commit',
   'output-down': 'the output has too few replicas, until the service moves on',
   'dependency-down': 'a dependency is down, until the service moves on',
+  'start-without-dependency': 'a dependency is down while the process starts, until the service moves on',
   'kafka-error': 'a request gets an error',
   'hang-output': 'writes get no response, until the service moves on',
   'hang-dependency': 'requests to a dependency get no response, until the service moves on',

@@ -24,6 +24,7 @@ const CAUSES_MAX = 2
 const combinable: readonly SiteFault[] = [
   'refuse',
   'outage',
+  'outage-at-start',
   'error',
   'lose-response',
   'lose-retries',

@@ -222,8 +222,8 @@ export class RunComparison {
   /** The sites of a run that is not judged, even if it has failed. With 0 `rounds`, all passes of a step are one site. */
   sites(
     rounds = this.#options.feeder?.rounds ?? this.observed?.outcome.inputs.length ?? 0,
-  ): Required<Pick<Sites, 'steps' | 'gaps' | 'requests'>> {
-    const { activity, participation, steps } = this.#options
+  ): Required<Pick<Sites, 'steps' | 'gaps' | 'requests' | 'dependencies'>> {
+    const { activity, participation, steps, databases } = this.#options
     const work = {
       fromUs: this.#begunUs,
       toUs: activity.lastUs,
@@ -237,6 +237,10 @@ export class RunComparison {
       steps: this.recorder!.stepSites(work),
       gaps: this.recorder!.gapSites(work, this.#options.feeder?.gaps ?? []),
       requests: this.recorder!.requestSites(work),
+      dependencies: this.recorder!.dependencies(
+        work,
+        databases.map(({ key }) => key),
+      ),
     }
   }
 

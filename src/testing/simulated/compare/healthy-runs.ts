@@ -61,7 +61,7 @@ export async function learn(
   const { inputs = {} } = simulation
   const options = compareOptionsOf(simulation)
   const { base, first, atOnce, serial, runs } = await healthyRuns(profile, Object.keys(inputs).length > 0, run)
-  const { steps, requests } = base.comparison.sites()
+  const { steps, requests, dependencies } = base.comparison.sites()
   const health = healthOf(runs, simulation, options)
   const hasParked = ({ outcome }: Observed) =>
     outcome.places.some((place) => isDeadLetters(place, options) && place.items.length > 0)
@@ -112,6 +112,7 @@ export async function learn(
       })),
       gaps,
       requests,
+      dependencies,
       fedTopics: Object.keys(inputs).filter((name) => !name.includes(' ')),
       ignored: options.ignore ?? [],
       outageMs: options.outageMs,

@@ -15,7 +15,7 @@ import { autocommitOf, RESPOND, type Step, stepApis } from '../../../sim/faults/
 import type { ObservedModel } from '../../../sim/programs/program.ts'
 import { struckApis } from '../../../sim/swarm/application/cells.ts'
 import type { CountedStep } from '../../../sim/swarm/application/profile.ts'
-import type { GapSite, RequestSite, StepSite } from '../../../sim/swarm/application/sites.ts'
+import type { GapSite, RequestSite, StepSite, UsedDependency } from '../../../sim/swarm/application/sites.ts'
 import { routeOf } from '../../../verdicts/sites/routes.ts'
 import { getOrInsert, groupBy } from '../../../world/maps.ts'
 import type { EventGap } from '../inputs/feeder.ts'
@@ -195,6 +195,15 @@ export class SiteRecorder {
         isOfConsumer: work.isConsumer(step.process),
       }))
     })
+  }
+
+  /** The name of a statement begins with that of its database. */
+  dependencies({ isTested }: HealthyWork, databases: readonly string[]): readonly UsedDependency[] {
+    const used = this.#taken.flatMap(({ step, name = RESPOND, process }) => {
+      if (step !== 'effect' || name === RESPOND || name === process || !isTested(process)) return []
+      return { process, name: databases.find((database) => name.startsWith(`${database} `)) ?? name }
+    })
+    return [...new Map(used.map((each) => [`${each.process} ${each.name}`, each])).values()]
   }
 
   /** One request of each API of each process: in the middle of the work if there is one, and otherwise of its start. */

@@ -11,7 +11,7 @@ import type { ApplicationProfile, PlannedCell, SiteSearch } from '../../../sim/s
 import type { StepSite } from '../../../sim/swarm/application/sites.ts'
 import { leadsToId, namesCell } from '../../../verdicts/findings/finding-id.ts'
 import { stillUnjudged } from '../../../verdicts/judge/unjudged.ts'
-import { type SiteFault, stepOfSite } from '../../../verdicts/sites/site-table.ts'
+import { OUTAGE_EXITS_MAX, type SiteFault, stepOfSite } from '../../../verdicts/sites/site-table.ts'
 import type { Learned, RunUnjudged } from './healthy-runs.ts'
 import type { RunLengths } from './late-effects.ts'
 
@@ -52,7 +52,13 @@ export async function searchOf(
   const open = [...(baseline.expectation.scope.unjudged ?? []), ...(scope.unjudged ?? []), ...unjudged]
   return {
     scope: { ...scope, unjudged: stillUnjudged(open, options) },
-    bounds: { outageMs, attempts: OUTAGE_ATTEMPTS_MAX, backlogRecords: sites.backlog, watchedMs },
+    bounds: {
+      outageMs,
+      attempts: OUTAGE_ATTEMPTS_MAX,
+      exits: OUTAGE_EXITS_MAX,
+      backlogRecords: sites.backlog,
+      watchedMs,
+    },
     ...cellsOf({ ...sites, steps: [...sites.steps, ...late.values()] }, profile),
   }
 }

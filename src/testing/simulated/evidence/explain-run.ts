@@ -49,6 +49,7 @@ export function withExplanation(result: RunResult, { plan, running, baseline, co
     differences,
     isStuck,
     disturbance: disturbanceOf(plan),
+    isAtStart: outageIn(plan.faults)?.dependency !== undefined,
     steps,
     healthy: baseline.steps,
     scale: 1,

@@ -86,7 +86,9 @@ export async function writeFirstSimulation(
     alone = await withMatchedTopics(exploration, await lineUp(exploration), samples)
     off = await findConsumerSwitch(exploration, alone)
     if (off !== undefined)
-      findings.push(`Its consumer is switched off, and is not tested. With --env ${off.setting}, it reads ${abridged(off.topics, 4)}.`)
+      findings.push(
+        `Its consumer is switched off, and is not tested. With --env ${off.setting}, it reads ${abridged(off.topics, 4)}.`,
+      )
     const choices = new InputChoices(exploration, alone)
     const canChoose = hasStarted(exploration.project, alone)
     const inputs = !canChoose
@@ -108,7 +110,8 @@ export async function writeFirstSimulation(
   } catch (error) {
     if (!(error instanceof ApplicationError)) throw error
     const need = alone && off === undefined ? await variablesNeededIn(alone, exploration) : undefined
-    const settings = off === undefined ? need?.variables?.map(([name, value = 'VALUE']) => `${name}=${value}`) : [off.setting]
+    const settings =
+      off === undefined ? need?.variables?.map(([name, value = 'VALUE']) => `${name}=${value}`) : [off.setting]
     const options = settings?.map((setting) => `--env ${setting}`).join(' ')
     if (error instanceof UndecidedSample) {
       const evidence = need === undefined ? [] : [secrets.hide(need.evidence)]

@@ -8,6 +8,8 @@ export interface ListeningPort {
   readonly party: Party
   readonly port: number
   accept(connection: Connection): ConnectionOwner
+  /** False once the process has closed it, or has died. */
+  isOpen(): boolean
 }
 
 const MISSES_MAX = 20
@@ -54,7 +56,8 @@ export class Listeners {
     return [...this.#misses.values()].flatMap(({ to }) => (this.isKnown(to) ? [] : to))
   }
 
-  add(listening: ListeningPort): Listener {
+  add(given: Omit<ListeningPort, 'isOpen'>): Listener {
+    const listening: ListeningPort = { isOpen: () => this.#open.has(listening), ...given }
     const { party, port } = listening
     const close = (): void => {
       this.#open.delete(listening)

@@ -50,6 +50,24 @@ test.for([
   expect(junitXml(report)).toContain(`errors="${code}"`)
 })
 
+test('a simulation that rules out every cell does not pass', () => {
+  const report = reportWith({ search: { ...search, cells: [] }, allowedGaps: 'all' })
+  expect([exitCodeOf(report), closingLines(report).join()]).toEqual([1, expect.stringContaining('rules out every')])
+})
+
+test('the bounds name the shortest outage, if some are shorter than they say', () => {
+  const outage = (forMs: number) =>
+    ({
+      site,
+      fault: 'outage',
+      chain: [{ trigger: { on: 'time', atMs: 0 }, strike: { kind: 'outage', forMs } }],
+    }) as const
+  const bounds = { outageMs: 900_000, exits: 6, backlogRecords: 0, watchedMs: 0 }
+  const cells = [outage(900_000), outage(120_000)]
+  const report = reportWith({ search: { ...search, bounds, cells } }, [applicationCounter('cell', '1')])
+  expect(coverageLines(report).join()).toMatch(/up to 15 min.* after 6 exits. Some outages or hangs last only 2 min/)
+})
+
 test('an id of random faults runs the seeds that the whole test has for them', () => {
   const seedsOf = (...only: string[]) => chosenSeeds(only, withChosenLast(search, only), { from: 1 })
   expect(seedsOf(idOf())).toEqual({ from: 4, seeds: 50 })

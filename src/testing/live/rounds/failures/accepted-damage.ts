@@ -25,7 +25,8 @@ export class AcceptedDamage {
   /** A kill in a backlog is also one at its commit, so an entry may name either site. */
   beginRound({ name, cell, program, at, subject }: PlannedRound): void {
     this.#sites = [cell.site, ...(cell.fault === 'backlog' ? [program.siteName(at!.site)] : [])]
-    const down = name === 'dependency-down' ? program.sites.filter((site) => site.subject === subject) : []
+    const isDown = name === 'dependency-down' || name === 'start-without-dependency'
+    const down = isDown ? program.sites.filter((site) => site.subject === subject) : []
     this.#downSites = down.flatMap(passesOf).map((site) => program.siteName(site))
     this.ids.clear()
     this.pending.clear()

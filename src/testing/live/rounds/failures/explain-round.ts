@@ -10,6 +10,7 @@ import type { Finding, RoundEntry } from '../service-test.ts'
 const disturbances: Partial<Record<SiteFault, Disturbance>> = {
   refuse: 'error',
   outage: 'outage',
+  'outage-at-start': 'outage',
   overtake: 'overtake',
   backlog: 'backlog',
   stop: 'stop',
@@ -42,6 +43,7 @@ export function explainRound(
     hasCrashed: verdict === 'crashed',
     refusedCommits: Math.max(...programs.map(({ trail }) => trail.refusedCommits.count)),
     disturbance: cell.isExecuted ? 'doubt' : (disturbances[cell.fault] ?? 'kill'),
+    isAtStart: cell.fault === 'outage-at-start',
     steps: merged('steps'),
     healthy: merged('healthy'),
     scale: programs[0]!.trail.scale,

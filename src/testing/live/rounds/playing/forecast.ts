@@ -72,6 +72,7 @@ function estimateMs(
     'hold-dependency': holdMsFor(commitMs),
     'output-down': outageMs,
     'dependency-down': outageMs,
+    'start-without-dependency': outageMs,
     // Usually the client either gives up early in output-down, or makes this round needless.
     'hang-output': rounds.some(({ name }) => name === 'output-down') ? outageMs / 4 : outageMs,
     'hang-dependency': outageMs,
@@ -85,7 +86,7 @@ function estimateMs(
   }
   const msOf = ({ name, at, entry, subject = '' }: PlannedRound): number => {
     const starts =
-      /^(hold|kill)-|restart|second|pause|race|deployment/.test(name) ||
+      /^(hold|kill|start)-|restart|second|pause|race|deployment/.test(name) ||
       (name === 'kafka-error' && STARTING_APIS.test(subject))
     const commits = needsCommits || at?.kind === 'commit' || subject === 'OffsetCommit' || entry !== undefined
     return ROUND_MS + (commits ? commitMs : 0) + (starts ? startMs : 0) + (waitsMs[name] ?? 0)

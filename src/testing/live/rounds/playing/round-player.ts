@@ -47,23 +47,23 @@ export class RoundPlayer {
 
   readonly warn = (sentence: string): void => void this.#warnings.push(sentence)
 
-  /** A repeat whose fault takes no effect ends the repeats, and does not count. */
+  /**
+   * An outage that was cut short without a finding is played again at its full length. Of the repeats for a finding that depends on
+   * timing, one whose fault takes no effect ends the repeats, and does not count.
+   */
   async play(planned: PlannedRound, pace: Pace, schedule: Schedule, isTimeOver: () => boolean) {
-    const playOnce = (earlierTries: number) =>
-      this.#playOnce(
-        Object.assign(new Round(this.#service, pace, planned, strike), { earlierTries }),
-        schedule,
-        isTimeOver,
-      )
+    const playOnce = (repeat: Partial<Pick<Round, 'earlierTries' | 'lastsFully'>>) =>
+      this.#playOnce(Object.assign(new Round(this.#service, pace, planned, strike), repeat), schedule, isTimeOver)
     const isHurt = ({ finding, accepted = [] }: RoundEnd) => finding !== undefined || accepted.length > 0
     const isMissed = ({ faults = [], note }: RoundEnd) => faults.length === 0 || note !== undefined
-    let last = await playOnce(0)
+    let last = await playOnce({})
+    if (last.isCutShort && !isHurt(last.end)) last = await playOnce({ lastsFully: true })
     if (!dependsOnTiming(this.#service.test, planned) || isMissed(last.end)) return last
     let tries = 1
     for (; tries < TRIES_MAX && !isHurt(last.end); tries++) {
       this.#audience.onProgress(`Try ${tries + 1} of ${TRIES_MAX}: ${planned.name} (${planned.cell.site})`)
       this.#service.timeline.take()
-      const next = await playOnce(tries)
+      const next = await playOnce({ earlierTries: tries, lastsFully: true })
       if (isMissed(next.end) && !isHurt(next.end)) break
       last = next
     }
@@ -122,7 +122,7 @@ export class RoundPlayer {
     schedule.addLateSites(planned)
     const suspects = finding === undefined ? [] : suspectsOf(finding, service.ledger, this.#played, isAtEnd)
     const end: RoundEnd = { ...this.#endOf(round, finding), suspects, accepted: [...service.accepted.ids] }
-    return { end, finding, isEndJudged: outcome === true, isBlocked }
+    return { end, finding, isEndJudged: outcome === true, isBlocked, isCutShort: round.isCutShort }
   }
 
   /** Whether late damage must be found before the next round, because that one is judged by other rules. */
@@ -153,10 +153,10 @@ export class RoundPlayer {
   }
 
   /** A finding under odd inputs says how to rule them out. */
-  #endOf({ planned, faults, note, exclusion }: Round, finding: Finding | undefined): RoundEnd {
+  #endOf({ planned, faults, shortfall, exclusion }: Round, finding: Finding | undefined): RoundEnd {
     const { name, entry } = planned
     if (entry === undefined || finding === undefined || finding.verdict === 'interrupted')
-      return { faults, note: note ?? exclusion, exclusion, finding }
+      return { faults, note: shortfall ?? exclusion, exclusion, finding }
     const isSkipped = name === 'first-deployment' && finding.verdict === 'lost'
     const advice = [...(isSkipped ? [EARLIEST] : []), `If that cannot happen to your service, add: --ignore '${entry}'`]
     const details = isSkipped ? advice : [...finding.details, ...advice]

@@ -23,6 +23,8 @@ interface Call {
   name?: RequestName
   /** Set when the whole request has been read. */
   sent?: { readonly body: Uint8Array | undefined; readonly isMutation: boolean }
+  /** Set when its first bytes have been passed on. */
+  hasLeft?: boolean
   /** Set when the whole request has been passed on. */
   arrival?: number
   status?: number
@@ -40,6 +42,7 @@ export class Http implements Protocol {
   /** The calls whose response has not begun. */
   readonly #pending: Call[] = []
   readonly #unreported = new Set<Call>()
+  #isInResponse = false
 
   constructor(listener: Listener) {
     this.#listener = listener
@@ -51,6 +54,10 @@ export class Http implements Protocol {
 
   get hasWriteInDoubt(): boolean {
     return [...this.#unreported].some((call) => isOpenWrite(call) && call.arrival !== undefined)
+  }
+
+  get canChangeConnection(): boolean {
+    return !this.#isInResponse && !this.#pending.some(({ hasLeft }) => hasLeft)
   }
 
   *readRequests(stream: ByteStream): Reading {
@@ -87,13 +94,16 @@ export class Http implements Protocol {
       Object.assign(call, { status, response, isAnswered: call.sent?.isMutation !== true })
       this.#reportAnswered()
       const hasBody = call.head?.method !== 'HEAD' && status !== 204 && status !== 304
+      this.#isInResponse = true
       if (hasBody && !(yield* response.read(stream, Infinity))) return
+      this.#isInResponse = false
       call.isAnswered = true
       this.#reportAnswered()
     }
   }
 
   onDelivered(): void {
+    for (const call of this.#pending) call.hasLeft = true
     for (const call of this.#unreported) if (call.sent !== undefined) call.arrival ??= this.#listener.nextArrival()
     this.#reportAnswered()
   }

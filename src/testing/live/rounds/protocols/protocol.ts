@@ -57,6 +57,8 @@ export interface Protocol {
   readonly owesResponse?: boolean
   /** Whether the server has a whole request whose effect only its response will show. */
   readonly hasWriteInDoubt?: boolean
+  /** Whether the request that waits in the relay could as well go to the server on a new connection. */
+  readonly canChangeConnection?: boolean
   /** Returns what makes the server itself refuse the request with which the bytes end, if that is possible. */
   refused?(bytes: Buffer, name: RequestName): Buffer | undefined
   /** All bytes so far have been passed to the server. */

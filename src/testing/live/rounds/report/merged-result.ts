@@ -55,6 +55,7 @@ function mergedBounds(shards: readonly Partial<ServiceResult>[]): Bounds {
   const all = (field: keyof Bounds) => shards.map(({ bounds }) => bounds?.[field] ?? 0)
   return {
     outageMs: Math.max(...all('outageMs')),
+    exits: Math.min(...all('exits')),
     backlogRecords: Math.max(...all('backlogRecords')),
     watchedMs: Math.min(...all('watchedMs')),
   }

@@ -4,7 +4,7 @@ import { fitsProtocol, waysToFail } from '../../../../faults/possible-errors.ts'
 import { hasSignals } from '../../../../real/processes/process-tree.ts'
 import { ignorable } from '../../../../verdicts/report/verdict-words.ts'
 import { faultsAt, onlyIn } from '../../../../verdicts/sites/site-cells.ts'
-import type { Cell, CellResult, SiteFault } from '../../../../verdicts/sites/site-table.ts'
+import { allRequestsTo, type Cell, type CellResult, type SiteFault } from '../../../../verdicts/sites/site-table.ts'
 import { groupBy } from '../../../../world/maps.ts'
 import type { Program } from '../program.ts'
 import { isChosenBy, type RoundName, roundNames } from '../round-names.ts'
@@ -185,8 +185,15 @@ function roundsOf(program: Program): readonly PlannedCell[] {
   const ofProcess = (name: RoundName, fault: SiteFault) => ({ name, program, cell: cell('process', fault) })
   return [
     ...sites.flatMap((site) => roundsAtSite(program, site)),
-    ...relays.map(({ dependency: { name: subject } }): PlannedRound => {
-      return { name: 'dependency-down', program, subject, cell: cell(`${subject}, all requests`, 'outage') }
+    ...relays.flatMap(({ dependency: { name: subject, isRegistry } }) => {
+      const round = (name: RoundName, fault: SiteFault): PlannedRound => {
+        return { name, program, subject, cell: cell(allRequestsTo(subject), fault) }
+      }
+      // The outage of the registry begins with a start anyway.
+      return [
+        round('dependency-down', 'outage'),
+        ...(isRegistry ? [] : [round('start-without-dependency', 'outage-at-start')]),
+      ]
     }),
     {
       ...ofProcess('clean-restart', 'stop'),

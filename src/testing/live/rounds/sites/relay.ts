@@ -113,11 +113,17 @@ export class Relay {
 
   #connect(client: Socket, hasSites: boolean): void {
     if (this.#isDown) return this.#refuse(client)
-    const { name, address } = this.dependency
-    const server = this.#server.own(connect({ ...address, allowHalfOpen: true, noDelay: true }))
-    new RelayedConnection(client, server, this.#traffic, hasSites).start()
+    new RelayedConnection(client, () => this.#connectToServer(), this.#traffic, hasSites).start()
     this.#clients.add(client)
     client.on('close', () => this.#clients.delete(client))
+    client.once('data', () => {
+      this.isUsed = true
+    })
+  }
+
+  #connectToServer(): Socket {
+    const { name, address } = this.dependency
+    const server = this.#server.own(connect({ ...address, allowHalfOpen: true, noDelay: true }))
     server.on('error', (error: NodeJS.ErrnoException) => {
       if (error.syscall !== 'read' && error.syscall !== 'write')
         this.failure = `The dependency ${name} cannot be reached at ${endpointOf(address)} (${error.code}).`
@@ -125,8 +131,6 @@ export class Relay {
     server.once('connect', () => {
       this.hasReachedServer = true
     })
-    client.once('data', () => {
-      this.isUsed = true
-    })
+    return server
   }
 }

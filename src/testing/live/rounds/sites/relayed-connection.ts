@@ -1,4 +1,9 @@
-/** One connection through a relay. It shows the bytes to a `Conversation`, and holds or refuses the request that a trap takes. */
+/**
+ * One connection through a relay. It shows the bytes to a `Conversation`, and holds or refuses the request that a trap takes.
+ *
+ * The server takes a connection with a held request for idle, and may close it. The client hears nothing from the server until the hold
+ * ends, because the fault would otherwise last only as long as the server's timeout.
+ */
 
 import type { Socket } from 'node:net'
 import { nativeClearTimeout, nativeSetTimeout } from '../../../../real/native-timers.ts'
@@ -15,14 +20,23 @@ const GATHERING_MS = 1000
 /** Only its response shows whether a request has had an effect. So a connection outlives its client by up to this many ms. */
 const LINGERING_MS = 60_000
 
+/** What a server has sent while a request to it was held. */
+interface Withheld {
+  readonly chunks: Buffer[]
+  size: number
+}
+
 export class RelayedConnection {
   readonly #client: Socket
-  readonly #server: Socket
+  readonly #connect: () => Socket
   readonly #traffic: DependencyTraffic
   readonly #hasSites: boolean
   readonly #conversation: Conversation
   readonly #toServer: Direction
   readonly #toClient: Direction
+  #server: Socket
+  /** Set while a request is held. */
+  #withheld: Withheld | undefined
   /** What waits for the rest of its request. */
   #gathered = { chunks: [] as Buffer[], names: [] as (readonly RequestName[])[], size: 0 }
   #gathering: ReturnType<typeof nativeSetTimeout> | undefined
@@ -31,29 +45,49 @@ export class RelayedConnection {
   /** Tells the server that the client has ended, once that is due. */
   #endOfClient: (() => void) | undefined
 
-  constructor(client: Socket, server: Socket, traffic: DependencyTraffic, hasSites: boolean) {
+  /** `connect` opens a connection to the server. */
+  constructor(client: Socket, connect: () => Socket, traffic: DependencyTraffic, hasSites: boolean) {
     this.#client = client
-    this.#server = server
+    this.#connect = connect
+    this.#server = connect()
     this.#traffic = traffic
     this.#hasSites = hasSites
     this.#conversation = new Conversation(traffic)
-    this.#toServer = new Direction(client, server, () => this.#conversation.protocol?.onDelivered?.())
-    this.#toClient = new Direction(server, client)
+    const sockets = { client: () => client, server: () => this.#server }
+    this.#toServer = new Direction(sockets.client, sockets.server, () => this.#conversation.protocol?.onDelivered?.())
+    this.#toClient = new Direction(sockets.server, sockets.client)
   }
 
   start(): void {
     const client = this.#client
-    const server = this.#server
     client.on('data', (bytes) => this.#onRequest(bytes))
-    server.on('data', (bytes) => this.#onResponse(bytes))
-    client.on('end', () => this.#onEndOfClient(() => server.end()))
-    server.on('end', () => this.#toClient.afterHold(() => client.end()))
+    client.on('drain', () => this.#toClient.onDrain())
+    client.on('end', () => this.#onEndOfClient(() => this.#server.end()))
     // What was passed on must still arrive.
-    client.on('close', () => this.#onEndOfClient(() => server.destroySoon()))
-    server.on('close', () => this.#toClient.afterHold(() => client.destroySoon()))
+    client.on('close', () => this.#onEndOfClient(() => this.#server.destroySoon()))
+    this.#followServer()
+  }
+
+  #followServer(): void {
+    const client = this.#client
+    const server = this.#server
+    // A held request may get a new connection, and the end of the old one then means nothing.
+    const unlessReplaced = (action: () => void) => () =>
+      this.#toServer.afterHold(() => server === this.#server && action())
+    const onEnd = unlessReplaced(() => this.#onEndOfServer())
+    server.on('data', (bytes) => this.#onResponse(bytes))
+    server.on('drain', () => this.#toServer.onDrain())
+    server.on(
+      'end',
+      unlessReplaced(() => this.#toClient.afterHold(() => client.end())),
+    )
+    server.on(
+      'close',
+      unlessReplaced(() => this.#toClient.afterHold(() => client.destroySoon())),
+    )
     server.on('timeout', () => server.destroy())
     // Without a connection, no request has reached the server.
-    server.on('connect', () => server.on('end', () => this.#onEndOfServer()).on('close', () => this.#onEndOfServer()))
+    server.on('connect', () => server.on('end', onEnd).on('close', onEnd))
   }
 
   #onRequest(bytes: Buffer): void {
@@ -76,8 +110,8 @@ export class RelayedConnection {
     const seen = steps.map((name) => ({ name, trap: this.#traffic.see(name, protocol?.name, sent) }))
     const { name, trap } = seen.find((each) => each.trap !== undefined) ?? {}
     if (trap?.options.of === 'response') this.#awaiting = trap
-    if (trap?.options.of !== 'refusal')
-      return this.#toServer.pass(bytes, trap?.options.of === 'request' ? trap : undefined)
+    if (trap?.options.of === 'request') return this.#hold(bytes, trap)
+    if (trap?.options.of !== 'refusal') return this.#toServer.pass(bytes, undefined)
     const failing = protocol?.refused?.(bytes, name!)
     if (failing !== undefined) this.#toServer.pass(failing, undefined)
     else {
@@ -88,6 +122,24 @@ export class RelayedConnection {
     trap.spring()
   }
 
+  #hold(bytes: Buffer, trap: Trap): void {
+    const withheld: Withheld = { chunks: [], size: 0 }
+    this.#withheld = withheld
+    this.#toServer.pass(bytes, trap, () => {
+      const hasServerEnded = !this.#server.readable
+      this.#withheld = undefined
+      if (hasServerEnded && this.#conversation.protocol?.canChangeConnection) return this.#reconnect()
+      trap.isUndelivered ||= hasServerEnded
+      if (withheld.size > 0) this.#onResponse(Buffer.concat(withheld.chunks))
+    })
+  }
+
+  #reconnect(): void {
+    this.#server.destroy()
+    this.#server = this.#connect()
+    this.#followServer()
+  }
+
   #forgetGathered(): void {
     if (this.#gathering !== undefined) nativeClearTimeout(this.#gathering)
     this.#gathering = undefined
@@ -95,6 +147,13 @@ export class RelayedConnection {
   }
 
   #onResponse(bytes: Buffer): void {
+    const withheld = this.#withheld
+    if (withheld !== undefined) {
+      withheld.chunks.push(bytes)
+      withheld.size += bytes.length
+      if (withheld.size >= KEPT_BYTES_MAX) this.#server.pause()
+      return
+    }
     this.#conversation.noteResponse(bytes)
     const trap = this.#conversation.protocol?.owesResponse ? undefined : this.#awaiting
     if (trap !== undefined) this.#awaiting = undefined
@@ -125,33 +184,41 @@ export class RelayedConnection {
 
 /** Passes on the bytes of one socket. It reads no further while they wait, so it buffers only one chunk. */
 class Direction {
-  readonly #from: Socket
-  readonly #to: Socket
+  readonly #from: () => Socket
+  readonly #to: () => Socket
   readonly #onWritten: (() => void) | undefined
   #held: Promise<unknown> | undefined
 
-  constructor(from: Socket, to: Socket, onWritten?: () => void) {
+  constructor(from: () => Socket, to: () => Socket, onWritten?: () => void) {
     this.#from = from
     this.#to = to
     this.#onWritten = onWritten
-    to.on('drain', () => this.#held ?? from.resume())
   }
 
-  pass(bytes: Buffer, trap: Trap | undefined): void {
+  onDrain(): void {
+    if (this.#held === undefined) this.#from().resume()
+  }
+
+  /** `onRelease` runs just before held bytes go on. */
+  pass(bytes: Buffer, trap: Trap | undefined, onRelease?: () => void): void {
     if (trap === undefined) return this.#write(bytes)
-    this.#from.pause()
+    this.#from().pause()
     this.#held = trap.ended.then(() => {
       this.#held = undefined
-      if (trap.decision === 'drop') for (const socket of [this.#from, this.#to]) socket.destroy()
-      else this.#write(bytes)
+      if (trap.decision === 'drop') for (const socket of [this.#from(), this.#to()]) socket.destroy()
+      else {
+        onRelease?.()
+        this.#write(bytes)
+      }
     })
     trap.spring()
   }
 
   #write(bytes: Buffer): void {
-    if (this.#to.writable) this.#onWritten?.()
-    if (!this.#to.writable || this.#to.write(bytes)) this.#from.resume()
-    else this.#from.pause()
+    const to = this.#to()
+    if (to.writable) this.#onWritten?.()
+    if (!to.writable || to.write(bytes)) this.#from().resume()
+    else this.#from().pause()
   }
 
   afterHold(action: () => void): void {

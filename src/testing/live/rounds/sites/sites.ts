@@ -70,6 +70,8 @@ export class Trap {
   step: Step | undefined
   /** What becomes of all that it holds. */
   decision: 'wait' | 'release' | 'drop' = 'wait'
+  /** Set if a released request could not arrive, because its server had closed the connection. */
+  isUndelivered = false
   readonly ended: Promise<unknown>
   #onEnded = (): void => undefined
   #remaining: number

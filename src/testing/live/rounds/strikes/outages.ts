@@ -1,12 +1,13 @@
 /**
- * The rounds whose fault outlasts the service's patience. It ends when the service exits, has finished or parked its inputs, or gives
- * up and commits. Otherwise it ends after `--outage`.
+ * The rounds whose fault outlasts the service's patience. It ends when the service has finished or parked its inputs, or gives up and
+ * commits. Otherwise `OutageLength` decides.
  */
 
 import { holdMsFor } from '../../processes/output-hold.ts'
 import { STOP_WITHIN_MS } from '../program.ts'
 import type { Step, Trap, TrapOptions } from '../sites/sites.ts'
 import { heldFault } from './kills.ts'
+import { OutageLength } from './outage-length.ts'
 import { Progress } from './progress.ts'
 import type { Round } from './round.ts'
 
@@ -14,6 +15,13 @@ import type { Round } from './round.ts'
 const RETRIED_SHARE = 0.9
 /** An input has this many ms to come to the site before the next is sent, and all of them together have this long. */
 const TURN_MS = { each: 3000, all: 15_000 } as const
+
+interface Outlasting {
+  /** How long the process needs to start, if the fault begins before that. Default 0. */
+  readonly startMs?: number
+  /** Default: it has. */
+  readonly hasTakenEffect?: () => boolean
+}
 
 export async function lackReplicas(round: Round): Promise<void> {
   const { service, program } = round
@@ -29,7 +37,7 @@ export async function lackReplicas(round: Round): Promise<void> {
   const options = { of: 'refusal', isLasting: true, error, onTaken, onSprung: () => progress.begin() } as const
   const fault = { kind: 'error', api: 'Produce', error } as const
   if (!(await round.trap(`it gets ${error}`, fault, options, (trap) => feedSingly(round, trap)))) return
-  await outlast(round, progress, 1)
+  await outlast(round, progress)
   // The relay of an outbox may have stopped waiting for its client, and no commit would show that.
   if (retriedMs > RETRIED_SHARE * test.outageMs && !progress.hasCommittedAny)
     program.outwaitedTopics.add(round.planned.at!.subject)
@@ -44,7 +52,7 @@ export async function hang(round: Round): Promise<void> {
   const fault = heldFault(round, round.service.test.outageMs)
   const options = { of: 'request', isLasting: true, onSprung: () => progress.begin() } as const
   if (!(await round.trap('it gets no response', fault, options, (trap) => feedSingly(round, trap)))) return
-  await outlast(round, progress, 1)
+  await outlast(round, progress)
   if (round.planned.at!.kind === 'send' && !progress.isDone) round.program.processes.kill(true)
 }
 
@@ -68,20 +76,24 @@ export async function stopWhile(round: Round, what: string, how: Pick<TrapOption
   await round.until(2 * STOP_WITHIN_MS, () => progress.hasExited || timeline.nowMs >= endMs)
 }
 
-export async function takeDown(round: Round): Promise<void> {
-  const { service } = round
-  const relay = round.program.relays.find(({ dependency }) => dependency.name === round.planned.subject)!
-  const { name } = relay.dependency
-  const refusals = relay.refusals
+/** With `atStart`, the process is killed first, so that the new one starts without its dependency. */
+export async function takeDown(round: Round, { atStart }: { readonly atStart: boolean }): Promise<void> {
+  const { service, program, pace } = round
+  const relay = program.relays.find(({ dependency }) => dependency.name === round.planned.subject)!
+  const { name, isRegistry = false } = relay.dependency
+  // Clients cache schemas.
+  const restarts = atStart || isRegistry
   const progress = new Progress(round)
+  let { refusals } = relay
   service.timeline.add('samsa', `resets the connections to ${name}, and refuses new ones`, 'fault')
+  if (restarts) program.processes.kill(false)
   relay.setDown(true)
-  if (relay.dependency.isRegistry) round.program.processes.kill(false)
+  if (restarts) refusals = relay.refusals
+  const hasTakenEffect = () => relay.refusals > refusals
   await service.feed()
-  // The reset of an idle connection may end the first process before it has seen any input.
-  await outlast(round, progress, 2, () => relay.refusals > refusals)
+  await outlast(round, progress, { startMs: restarts ? pace.startMs : 0, hasTakenEffect })
   service.timeline.add('samsa', `accepts connections to ${name} again`)
-  if (relay.refusals > refusals) round.faults.push({ kind: 'database-restart', downMs: service.test.outageMs })
+  if (hasTakenEffect()) round.faults.push({ kind: 'database-restart', downMs: service.test.outageMs })
   else round.note = `the fault never took effect, because the service did not connect to ${name}`
 }
 
@@ -104,33 +116,38 @@ async function feedSingly(round: Round, trap: Trap): Promise<void> {
 /**
  * A service that has moved on is killed, because it could otherwise deliver later what it has only in memory. If it has done so at once,
  * it may have an outbox, whose relay can still give up or fail to recover. So the fault begins again for the new process.
+ *
+ * One that moves on later has probably dropped its input, so the round is cut short to report that. If nothing turns out to be lost,
+ * the round is repeated with `lastsFully`.
  */
-async function outlast(round: Round, progress: Progress, exitsMax: number, hasTakenEffect = () => true): Promise<void> {
-  const { service, program, pace } = round
-  const { timeline, clock, test } = service
-  const exits = program.activity.exits.length
+async function outlast(
+  round: Round,
+  progress: Progress,
+  { startMs = 0, hasTakenEffect = () => true }: Outlasting = {},
+) {
+  const { service, pace } = round
+  const { clock } = service
   const promptMs = holdMsFor(pace.commitMs)
-  // The service's retries and timeouts follow real time, so a busy machine must not prolong the fault.
-  let endMs = timeline.nowMs + test.outageMs
-  let promptUntilMs = clock.nowMs() + promptMs
-  const isOver = () =>
-    timeline.nowMs >= endMs ||
-    program.activity.exits.length >= exits + exitsMax ||
-    (hasTakenEffect() && progress.isDone)
+  const length = new OutageLength(round, startMs)
+  let promptUntilMs = clock.nowMs() + startMs + promptMs
+  const isOver = () => length.isOver || (hasTakenEffect() && progress.isDone)
+  const killUntilEnd = (): void => {
+    round.isCutShort = !isOver()
+    progress.kill({ staysDown: true })
+  }
   // Some services commit a record only when later ones arrive.
   await service.feed()
-  await round.until(test.outageMs, () => isOver() || (hasTakenEffect() && progress.passedCount > 0))
+  await round.until(length.msMax, () => isOver() || (hasTakenEffect() && progress.passedCount > 0))
   if (!progress.mayHaveDropped) return
-  const isPrompt = clock.nowMs() < promptUntilMs && !isOver()
-  progress.kill({ staysDown: !isPrompt })
-  if (!isPrompt) return
-  endMs = timeline.nowMs + pace.startMs + test.outageMs
+  if (isOver() || (clock.nowMs() >= promptUntilMs && !round.lastsFully)) return killUntilEnd()
+  progress.kill({ staysDown: false })
+  length.beginAgain()
   promptUntilMs = clock.nowMs() + pace.startMs + promptMs
   let passedAtOnce = 0
   const hasGivenUp = (): boolean => {
     if (clock.nowMs() < promptUntilMs) passedAtOnce = progress.passedCount
     return progress.passedCount > passedAtOnce
   }
-  await round.until(pace.startMs + test.outageMs, () => hasGivenUp() || isOver())
-  if (hasGivenUp()) progress.kill({ staysDown: true })
+  await round.until(length.msMax, () => (hasGivenUp() && !round.lastsFully) || isOver())
+  if (hasGivenUp()) killUntilEnd()
 }

@@ -13,6 +13,8 @@ import type { Pace } from '../warm-up/warm-up.ts'
 /** The service gets this many ms to come to a site, besides the time of its starts and commits. */
 const REACHING_MS = 15_000
 const UNREACHED = 'the fault never took effect, because the service did not get there again'
+const UNDELIVERED =
+  'the held request never arrived, because the dependency had closed its idle connection; raise that timeout for the test'
 
 export type Strike = (round: Round) => Promise<unknown>
 
@@ -32,6 +34,10 @@ export class Round {
   isOver = false
   /** How often its cell has passed before, if it is repeated because of its timing. */
   earlierTries = 0
+  /** Set if its outage has ended early, because the service seemed to have dropped an input. */
+  isCutShort = false
+  /** Set in the repeat of such a round, whose outage goes on instead. */
+  lastsFully = false
   readonly #strike: Strike
   readonly #traps: Trap[] = []
   /** The repeat of the fault that leads to its site. */
@@ -49,6 +55,11 @@ export class Round {
   get api(): ApiName | undefined {
     const { kind, subject } = this.planned.at!
     return kind === 'send' ? 'Produce' : kind === 'commit' ? (subject as ApiName) : undefined
+  }
+
+  /** Why it has not tried what its cell is for. */
+  get shortfall(): string | undefined {
+    return this.#traps.some(({ isUndelivered }) => isUndelivered) ? UNDELIVERED : this.note
   }
 
   /** Resolves when the faults of processes and brokers can be ended. */

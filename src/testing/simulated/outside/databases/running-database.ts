@@ -91,7 +91,7 @@ export class RunningDatabase implements DatabaseServer {
     const clock = this.#clock
     const { random } = party.world
     return (toClient) => {
-      if (clock.nowUs() < this.#downUntilUs) return undefined
+      if (clock.nowUs() < this.#downUntilUs || this.#run!.refusesConnection(party.name, this.key)) return undefined
       this.hasBeenUsed = true
       const wire = new SessionWire({
         name: this.key,

@@ -92,9 +92,11 @@ export class SessionWire implements Wire {
 
   /** A fault before a request acts as if the request had not left: it waits during a pause, and a kill discards it. */
   #hold(request: Request, { isLost, delayMs, heldMs = 0, isRefused = false }: CallVerdict): void {
-    const { party } = this.#options
+    const { party, toClient } = this.#options
     const discard = () => this.#later(0, () => this.#close('reset'))
     this.#state = 'held'
+    // The server may end a session that seems idle, which must not end the fault.
+    toClient.stall(heldMs)
     party.deathListeners.add(discard)
     party.world.clock.setTimer(heldMs * 1000, () => {
       party.deathListeners.delete(discard)

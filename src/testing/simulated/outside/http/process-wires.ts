@@ -12,6 +12,7 @@ import type { Party } from '../../network/party.ts'
 import { failureOfStatus, REQUEST_LINE } from '../../network/protocols.ts'
 import { type Accept, DelayedWire, type RunClock, type Wire } from '../../network/wire.ts'
 import { WireConnection } from '../../network/wire-connection.ts'
+import { ServerEnd, type StallingWire } from './server-end.ts'
 
 interface Client {
   readonly party: Party
@@ -24,6 +25,8 @@ interface Message {
   /** `PUT /orders/7`, for a request. */
   readonly target?: string
   leave(): readonly (CallVerdict | undefined)[]
+  /** Called if a fault delays it, with `true`, and again before it goes on. */
+  onHeld?(isHeld: boolean): void
 }
 
 /** Responses such as `100 Continue` do not end a request. */
@@ -33,7 +36,11 @@ const HEALTH_CHECK =
 /** Node's limit for the head of a message. */
 const HEAD_BYTES_MAX = 16_384
 
-export function acceptByProcess(client: Client, { party: server, accept }: ListeningPort, clock: RunClock): Accept {
+export function acceptByProcess(
+  client: Client,
+  { party: server, accept, isOpen }: ListeningPort,
+  clock: RunClock,
+): Accept {
   const caller = client.party
   /** The requests without a response, as `PUT /orders/7`. */
   const open: string[] = []
@@ -68,16 +75,26 @@ export function acceptByProcess(client: Client, { party: server, accept }: Liste
       back.reset()
     }
     const back = new DelayedWire(toClient, clock, server.world.random)
-    const accepted = new WireConnection(server, client.address, () => withSteps(server, back, responseIn, cut), accept)
-    const forth: DelayedWire = new DelayedWire(accepted.incoming, clock, caller.world.random)
-    return withSteps(caller, forth, requestIn, cut)
+    const serverEnd = new ServerEnd(back, (toCaller) =>
+      isOpen()
+        ? new WireConnection(server, client.address, () => withSteps(server, toCaller, responseIn, cut), accept)
+            .incoming
+        : undefined,
+    )
+    const onHeld = (isHeld: boolean) => (isHeld && open.length === 0 ? serverEnd.hold() : serverEnd.release())
+    const heldRequestIn = (head: string) => {
+      const request = requestIn(head)
+      return request && { onHeld, ...request }
+    }
+    const forth: DelayedWire = new DelayedWire(serverEnd, clock, caller.world.random)
+    return withSteps(caller, forth, heldRequestIn, cut)
   }
 }
 
 /** After a fault, a message leaves in a later event, if its sender lives to see it. What follows it waits behind it. */
 function withSteps(
   sender: Party,
-  wire: DelayedWire,
+  wire: StallingWire,
   messageIn: (head: string) => Message | undefined,
   cut: () => void,
 ): Wire {
@@ -100,8 +117,10 @@ function withSteps(
     if (before === undefined) return void leave()
     const acts = [leave]
     waiting = acts
+    message?.onHeld?.(true)
     sender.world.clock.setTimer((before.heldMs ?? 0) * 1000, () => {
       waiting = undefined
+      message?.onHeld?.(false)
       for (const act of acts) inTurn(act)
     })
   }

@@ -1,6 +1,6 @@
 // Passes each order on: to the topic `parcels`, or to the HTTP server in DEPOT. Each argument changes one thing about that.
 
-const { mkdirSync, readdirSync, rmSync, writeFileSync } = require('node:fs')
+const { appendFileSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } = require('node:fs')
 const { setTimeout: sleep } = require('node:timers/promises')
 const { Kafka, Partitioners, logLevel } = require('kafkajs')
 
@@ -13,6 +13,7 @@ const exit = () => process.exit(1)
 const PATIENCE_MS = 2000
 const kinds = new Set()
 let isStopping = false
+let hasDepot = true
 let handled = 0
 let idleTimer
 const dueCommits = new Map()
@@ -49,10 +50,18 @@ async function unspool() {
   }
 }
 
+function countAttempt(key) {
+  appendFileSync(`attempts-${process.ppid}-${key}`, 'x')
+  return statSync(`attempts-${process.ppid}-${key}`).size
+}
+
 async function handle({ key }) {
   if (is('spools')) return writeFileSync(`spool/${key}`, '')
   if (is('retries-later')) return deliver(String(key)).catch(() => void persist(String(key)))
   if (is('exits-at-once')) return deliver(String(key)).catch(exit)
+  if (is('exits-or-times-out')) return Promise.race([deliver(String(key)).catch(exit), sleep(3 * PATIENCE_MS)])
+  if (is('counts-attempts')) return countAttempt(key) > 3 || deliver(String(key)).catch(exit)
+  if (!hasDepot) return
   if (is('slow')) await sleep(1000)
   if (is('loses') && ++handled % 3 === 0) return
   await Promise.race([persist(String(key)), drained, ...(is('times-out') ? [sleep(PATIENCE_MS)] : [])])
@@ -86,6 +95,8 @@ async function main() {
   if (is('quits-at-stop')) process.on('SIGTERM', () => (isStopping = true))
   if (is('fails-at-stop')) process.on('SIGTERM', () => setTimeout(exit, 2 * PATIENCE_MS))
   consumer.on(consumer.events.CRASH, exit)
+  if (is('checks-depot'))
+    await fetch(`http://${process.env.DEPOT}/health`).catch(is('goes-on') ? () => (hasDepot = false) : exit)
   await producer.connect()
   if (is('spools')) void unspool()
   await consumer.subscribe({ topic: 'orders', fromBeginning: true })

@@ -7,9 +7,11 @@ import { Relay } from '../../../../../src/testing/live/rounds/sites/relay.ts'
 import { Sites, Trap, type TrapOptions } from '../../../../../src/testing/live/rounds/sites/sites.ts'
 
 const REQUEST = 'POST /charges/7 HTTP/1.1\r\n\r\n'
+const OTHER = 'GET /rates HTTP/1.1\r\n\r\n'
+const CHARGES = 'bank POST /charges/{n}'
 
 /** A client of an echo server, through a relay with this trap. */
-async function relayed(of?: TrapOptions['of']) {
+async function relayed(of?: TrapOptions['of'], site = CHARGES) {
   const received: Buffer[] = []
   const server = createServer({ allowHalfOpen: true }, (socket) => {
     socket.on('error', () => undefined).on('data', (bytes) => received.push(bytes))
@@ -18,7 +20,7 @@ async function relayed(of?: TrapOptions['of']) {
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const sites = Object.assign(new Sites(), {
     phase: 'rounds',
-    traps: new Set(of && [new Trap({ site: 'bank POST /charges/{n}', of })]),
+    traps: new Set(of && [new Trap({ site, of })]),
   })
   const relay = new Relay(
     { name: 'bank', address: { host: '127.0.0.1', port: (server.address() as AddressInfo).port } },
@@ -73,6 +75,37 @@ test.for(['drop', 'release', 'outage', 'close'] as const)(
     await expect.poll(() => socket.closed).toBe(true)
   },
 )
+
+/** Holds the request of a client, and resolves when the server has said this and has closed the connection. */
+async function heldPastClose(request: string, site: string, lastWords: string) {
+  const parts = await relayed('request', site)
+  const [socket] = await once(parts.server, 'connection')
+  parts.client.write(request)
+  await vi.waitUntil(() => parts.trap.isSprung, { timeout: 60_000 })
+  socket.unpipe().end(lastWords)
+  // By the time that another connection has had its echo, the relay has seen the close.
+  await buffer(connect(parts.relay.address).end(OTHER))
+  return parts
+}
+
+test('a client does not notice that the server closes the connection of a held request, which then gets a new one', async () => {
+  const { client, response, trap } = await heldPastClose(REQUEST, CHARGES, 'HTTP/1.1 408 Request Timeout\r\n\r\n')
+  expect([client.bytesRead, client.readable]).toEqual([0, true])
+  trap.end('release')
+  client.end()
+  expect([await response, trap.isUndelivered]).toEqual([REQUEST, false])
+})
+
+test('a held request that belongs to a session is undelivered if the server has ended that', async () => {
+  const { client, response, trap } = await heldPastClose(
+    '*2\r\n$4\r\nINCR\r\n$1\r\n7\r\n',
+    'bank INCR',
+    '-ERR idle\r\n',
+  )
+  expect([client.bytesRead, client.readable]).toEqual([0, true])
+  trap.end('release')
+  expect([await response, trap.isUndelivered]).toEqual(['-ERR idle\r\n', true])
+})
 
 test('a refused HTTP request gets status 500, and is not executed', async () => {
   const { client, response, received } = await relayed('refusal')
