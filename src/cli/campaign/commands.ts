@@ -111,10 +111,7 @@ export function addMerge(program: Command, argv: readonly string[], done: Done):
       '<files...>',
       'the --json file, or the --report folder, of each "samsa chaos --shard", "samsa properties --shard" or "samsa bench run --shard"',
     )
-    .option(
-      '--strict',
-      'for a command: also exit with 1 if a shard that ran without --strict has only warned of a finding',
-    )
+    .option('--strict', 'nothing may stay untried or unjudged; for CI')
     .addOption(allowIncompleteOption())
     .option('--verbose', 'also print the table of sites, and every warning')
     .option('--json <file>', 'write the result as JSON')

@@ -492,10 +492,8 @@ test.for([
   expect(explained('changed db.orders', 'race', '', '', { steps, healthy: steps }).diagnosis?.remedy).toContain(words)
 })
 
-test.for([
-  ['receive1 commit1 receive2 commit2', 'degraded-start'],
-  ['receive1 insert1! commit1 receive2 insert2! commit2', 'swallowed-error'],
-])('if a row is lost after a start in an outage and "%s", the mistake is %s', ([steps, mistake]) => {
-  const healthy = 'receive1 insert1 commit1 receive2 insert2 commit2'
-  expect(explained('lost db.orders', 'outage', healthy, steps!, { isAtStart: true }).diagnosis?.mistake).toBe(mistake)
+test('a loss after a start in an outage is a degraded start only if the write was never attempted', () => {
+  const mistakeOf = (steps: string) =>
+    explained('lost db.orders', 'outage', 'insert1 commit1', steps, { isAtStart: true }).diagnosis?.mistake
+  expect(['commit1', 'insert1! commit1'].map(mistakeOf)).toEqual(['degraded-start', 'swallowed-error'])
 })
