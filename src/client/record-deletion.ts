@@ -112,6 +112,6 @@ class RecordDeletion {
 
   get #what(): string {
     const { topic, partition, below } = this.#records
-    return `records of ${topic}-${partition} ${below === undefined ? '' : `below ${below} `}were deleted`
+    return `deleting the records of ${topic}-${partition}${below === undefined ? '' : ` below offset ${below}`}`
   }
 }
