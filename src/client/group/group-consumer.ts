@@ -4,7 +4,7 @@
  * - `assigned`: the member now owns these partitions, and reads them from their committed offsets.
  * - `revoking`: the next `poll` gives up these partitions. Commit before it, and no record is processed twice.
  * - `lost`: the group removed this member, for example because its session expired. Other members may already own these
- *   partitions.
+ *   partitions. They are never reported as `revoking` afterwards, unless they are assigned again.
  *
  * If another member joins with the same `groupInstanceId`, every later poll fails with FENCED_INSTANCE_ID.
  *
@@ -277,9 +277,10 @@ export class GroupConsumer {
     const problem = this.#problem
     this.#problem = undefined
     if (problem !== undefined) return problem
+    // A join can end after the removal, because it waits for the committed offsets.
+    if (this.#membership.isLost) this.#news = undefined
     if (this.#membership.isLost && this.#owned.length > 0) {
       const partitions = this.#owned
-      this.#news = undefined
       this.#giveUp(partitions)
       return { kind: 'lost', partitions }
     }
