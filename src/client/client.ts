@@ -32,6 +32,7 @@ import {
 import { GroupConsumer } from './group/group-consumer.ts'
 import type { GroupConsumerOptions } from './group/group-options.ts'
 import { type ShareGroupOffset, setShareGroupOffsets, shareGroupOffsets } from './group/share-offsets.ts'
+import { newProducerId } from './new-producer-id.ts'
 import { lookUpOffsets, type OffsetTarget } from './offset-query.ts'
 import {
   clientFields,
@@ -48,6 +49,7 @@ import {
   type ClientSettings,
   type ConsumerOptions,
   clientSettings,
+  type GivenIdentity,
   type ProducerOptions,
   type ReadOptions,
 } from './options.ts'
@@ -130,6 +132,18 @@ export class Client {
   static reuseBuffers(client: Client, buffers: BufferPool): void {
     client.#producerSettings = { buffers, ...client.#producerSettings }
     client.#consumerSettings = { buffers, ...client.#consumerSettings }
+  }
+
+  /** A producer id for `producerAs`. */
+  static newProducerId(client: Client): Promise<Outcome<number>> {
+    return client.#traced(newProducerId(client.#services))
+  }
+
+  /** For services: creates a producer that fences those with the same producer id and a lower epoch. */
+  static producerAs(client: Client, options: GivenIdentity & ProducerOptions): Producer {
+    const producer = new Producer(openServices(client.#world, client.#producerSettings, client.#rules), options)
+    client.#keep(producer)
+    return producer
   }
 
   /** Creates a producer with its own connections. */

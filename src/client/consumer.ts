@@ -54,6 +54,7 @@ export class Consumer {
   #wake: Timer | undefined
   #lastFailed: TopicPartition | undefined
   #visit: Visit | undefined
+  #includesProducers = false
   #isClosed = false
 
   constructor(services: Services, options: ConsumerOptions) {
@@ -122,6 +123,11 @@ export class Consumer {
    */
   static readInPlace(consumer: Consumer, visit: Visit): void {
     consumer.#visit = visit
+  }
+
+  /** Makes every later poll return `ProducedRecord`s. */
+  static includeProducers(consumer: Consumer): void {
+    consumer.#includesProducers = true
   }
 
   /** Makes a pending poll return at once, without records. */
@@ -226,6 +232,7 @@ export class Consumer {
   /** Returns records if there are any, otherwise a pending failure, if any. */
   #collect(): PollOutcome | undefined {
     const buffer = new PollBuffer(this.#settings.maxPollRecords, this.#settings.maxPollBytes, this.#visit)
+    buffer.includesProducers = this.#includesProducers
     for (const partition of [...this.#unpaused]) {
       if (buffer.isFull) break
       if (partition.fetched === undefined) continue

@@ -16,6 +16,7 @@ import {
   batchCrc,
   batchLastOffset,
   batchLeaderEpoch,
+  batchProducerEpoch,
   batchProducerId,
   batchTimestampType,
   isControlBatch,
@@ -50,6 +51,12 @@ export interface ConsumedRecord {
   readonly topicId?: Uuid
 }
 
+/** A record of a consumer for which `Consumer.includeProducers` was called. The id is −1 without idempotence. */
+export interface ProducedRecord extends ConsumedRecord {
+  readonly producerId: number
+  readonly producerEpoch: number
+}
+
 /** The size of a record's key, value and headers, counting one byte for each character of a header's key. */
 export function contentBytes({ key, value, headers }: ConsumedRecord): number {
   let bytes = (key?.length ?? 0) + (value?.length ?? 0)
@@ -65,6 +72,8 @@ export class PollBuffer {
   readonly records: ConsumedRecord[] = []
   /** If it is set, it gets the records, and `records` stays empty. */
   readonly visit: Visit | undefined
+  /** Whether it takes `ProducedRecord`s. */
+  includesProducers = false
   count = 0
   readonly #countMax: number
   #bytesLeft: number
@@ -161,8 +170,9 @@ export class FetchedRecords {
       if (cursor === undefined) continue
       if (cursor.next()) {
         if (cursor.offset < partition.offset) continue
-        if (into.visit === undefined) into.add(this.#recordAt(cursor, partition))
-        else into.addInPlace(cursor, partition)
+        if (into.visit !== undefined) into.addInPlace(cursor, partition)
+        else if (into.includesProducers) into.add(this.#withProducer(this.#recordAt(cursor, partition)))
+        else into.add(this.#recordAt(cursor, partition))
         partition.offset = cursor.offset + 1
       } else if (cursor.problem === undefined) this.#finish(partition)
       else return unreadable(partition, errorCode.INVALID_RECORD, cursor.problem)
@@ -175,6 +185,11 @@ export class FetchedRecords {
     const timestampType = batchTimestampType(this.#bytes, this.#at)
     const record = { topic, partition, offset, timestampMs: timestamp, timestampType, key, value, headers }
     return this.topicId === undefined ? record : { ...record, topicId: this.topicId }
+  }
+
+  #withProducer(record: ConsumedRecord): ProducedRecord {
+    const producerEpoch = batchProducerEpoch(this.#bytes, this.#at)
+    return { producerId: batchProducerId(this.#bytes, this.#at), producerEpoch, ...record }
   }
 
   /** Moves to the next batch, and sets the cursor if it has records to return. */

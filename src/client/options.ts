@@ -8,6 +8,8 @@ import type { ClientSecurity } from '../wire/client-security.ts'
 import { assert } from '../world/assert.ts'
 import type { BufferPool } from '../world/buffer-pool.ts'
 import type { Address } from '../world/network.ts'
+import type { ProducerIdAndEpoch } from './partition-queue.ts'
+import type { TopicPartition } from './topic-partition.ts'
 
 /** How a client reaches its cluster. */
 export interface ClientOptions {
@@ -111,6 +113,24 @@ export interface ProducerOptions {
   readonly includeTopicIds?: boolean
 }
 
+/**
+ * The options of a service's producer that fences its predecessors without transactions. A leader refuses a batch whose epoch is
+ * below the newest that its partition has for that producer id (KIP-98). So a higher epoch stops all earlier producers with this id,
+ * in each partition from its first record there on. That needs no permission besides Write.
+ */
+export interface GivenIdentity {
+  /**
+   * The service must store it before it is used, and never give it to a second producer, whose batches would be taken for retries.
+   * The producer does not bump the epoch. If a partition needs a new one, its records fail with `EPOCH_SPENT`.
+   */
+  readonly identity: ProducerIdAndEpoch
+  /** Replaces the producer's compression, because a second producer would need another epoch. Called when a batch is first sent. */
+  readonly encodingOf?: (partition: TopicPartition) => Encoding
+}
+
+/** How a batch is compressed. */
+export type Encoding = Pick<ProducerSettings, 'compression' | 'compressionLevel'>
+
 /** `read_committed` skips the records of aborted transactions, and stops at the oldest open one (KIP-98). */
 export type IsolationLevel = 'read_uncommitted' | 'read_committed'
 
@@ -159,7 +179,8 @@ export type ClientSettings = Required<Omit<ClientOptions, 'onThrottle'>> &
   }
 /** Producer options with the defaults filled in. */
 export type ProducerSettings = Required<Omit<ProducerOptions, 'compressionLevel'>> &
-  Pick<ProducerOptions, 'compressionLevel'>
+  Pick<ProducerOptions, 'compressionLevel'> &
+  Partial<GivenIdentity>
 /** Consumer options with the defaults filled in. */
 export type ConsumerSettings = Required<ConsumerOptions>
 

@@ -45,6 +45,7 @@ export type Outcome<T> = { readonly kind: 'ok'; readonly value: T } | Failure
  * - `NOT_A_MEMBER`: a consumer committed offsets while it was not, or not yet, a member of its group.
  * - `SHARE_SESSION_NOT_FOUND`: the share session that acquired the record has ended. Brokers return this error too.
  * - `EARLIER_RECORD_FAILED`: with `failsInOrder`, an earlier record for the same partition failed.
+ * - `EPOCH_SPENT`: the producer of a service needs a new epoch for this partition, and only the service can give it one.
  * - `TRANSACTION_ABORTED`: a record or a request was given up, because its transaction has failed or was aborted.
  * - `COMMIT_UNKNOWN`: `abort` has ended a transaction that an earlier `commit` may have committed.
  * - `INVALID_STATE`: a producer or a share consumer cannot make this call now, or a filter names an unknown transaction state.
@@ -66,6 +67,7 @@ export type ClientErrorName =
   | 'NOT_A_MEMBER'
   | 'SHARE_SESSION_NOT_FOUND'
   | 'EARLIER_RECORD_FAILED'
+  | 'EPOCH_SPENT'
   | 'TRANSACTION_ABORTED'
   | 'COMMIT_UNKNOWN'
   | 'INVALID_STATE'

@@ -154,7 +154,7 @@ export class ProduceRequests {
     for (const { queue, batch, topicId } of departures) {
       const topic = getOrInsert(topics, queue.topic, () => ({ name: queue.topic, topicId, partitionData: [] }))
       const { partition } = batch
-      const bytes = this.#encoded(batch)
+      const bytes = this.#encoded(queue, batch)
       this.#services.trace?.emit({ type: 'BatchEncoded', topic: queue.topic, partition, records: batch.records, bytes })
       topic.partitionData.push({ index: partition, records: bytes })
     }
@@ -167,9 +167,9 @@ export class ProduceRequests {
     }
   }
 
-  #encoded(batch: ProducerBatch): Uint8Array {
+  #encoded({ topic, partition }: PartitionQueue, batch: ProducerBatch): Uint8Array {
     if (batch.encoded !== undefined) return batch.encoded
-    const { compression, compressionLevel } = this.#settings
+    const { compression, compressionLevel } = this.#settings.encodingOf?.({ topic, partition }) ?? this.#settings
     const plain = batch.write(this.#owner.transaction !== undefined, this.#allocate)
     if (compression === 'none') {
       writeCrc(plain, 0, this.#crc32c)

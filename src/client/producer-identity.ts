@@ -18,7 +18,7 @@ import type { ProducerIdAndEpoch } from './partition-queue.ts'
 import type { Services } from './services.ts'
 
 /** The largest int16. */
-const epochMax = 32_767
+export const EPOCH_MAX = 32_767
 
 /** The producer's callbacks. Each runs in its own event. */
 export interface IdentityOwner {
@@ -51,7 +51,7 @@ export class ProducerIdentity {
     const present = this.#current
     if (present === undefined || used === undefined) return
     if (present.producerId !== used.producerId || present.epoch !== used.epoch) return
-    this.#current = present.epoch < epochMax ? { ...present, epoch: present.epoch + 1 } : undefined
+    this.#current = present.epoch < EPOCH_MAX ? { ...present, epoch: present.epoch + 1 } : undefined
   }
 
   /** Drops a producer id whose epoch a broker rejected, unless it was already replaced. */

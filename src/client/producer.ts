@@ -52,6 +52,11 @@ export class Producer {
     producer.#pipeline.sendSeries(topic, series)
   }
 
+  /** Whether a producer of `Client.producerAs` must be replaced by one with a higher epoch, because a partition needs that. */
+  static isEpochSpent(producer: Producer): boolean {
+    return producer.#pipeline.isEpochSpent
+  }
+
   /** Sends without lingering, and resolves when all earlier records have an outcome. */
   flush(): Promise<void> {
     return promised(this.#promises, (done) => this.#pipeline.flush(() => done(undefined, undefined)))

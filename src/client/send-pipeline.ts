@@ -69,6 +69,11 @@ export class SendPipeline {
     this.#arrivals.failAll(failure)
   }
 
+  /** See `Sender`. */
+  get isEpochSpent(): boolean {
+    return this.#sender.isEpochSpent
+  }
+
   /** True after `close`. */
   get isClosed(): boolean {
     return this.#isClosed

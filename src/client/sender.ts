@@ -17,6 +17,7 @@ import type { ProducerSettings } from './options.ts'
 import {
   afterIndefinite,
   authenticationFailure,
+  type ClientErrorName,
   clientFailure,
   type Failure,
   failureOfCode,
@@ -58,6 +59,7 @@ export class Sender {
   #drainAgain = false
   #isRefreshing = false
   #isClosed = false
+  #isEpochSpent = false
 
   constructor(services: Services, settings: ProducerSettings, accumulator: Accumulator, owner: SenderOwner) {
     this.#services = services
@@ -70,12 +72,17 @@ export class Sender {
       transaction: owner.transaction,
     })
     this.#identity =
-      settings.idempotent && owner.transaction === undefined
+      settings.idempotent && owner.transaction === undefined && settings.identity === undefined
         ? new ProducerIdentity(services, {
             identityKnown: () => this.drain(),
             identityRefused: (failure) => this.#failWaiting({ ...failure, certainty: 'definite' }),
           })
         : undefined
+  }
+
+  /** With a given identity: whether some partition can no longer be written in its epoch. */
+  get isEpochSpent(): boolean {
+    return this.#isEpochSpent
   }
 
   /** Schedules a drain no later than this monotonic time, in microseconds. */
@@ -152,7 +159,10 @@ export class Sender {
   #consider(queue: PartitionQueue, nowUs: number): number {
     this.#expire(queue, nowUs)
     this.#failOvertaken(queue)
-    if (this.#failing.has(queue)) this.#failRest(queue)
+    // In-flight batches fail here later, when the broker rejects their sequence numbers. It accepts them only if it has
+    // the failed batch after all.
+    if (this.#failing.has(queue))
+      this.#failAll(queue, 'EARLIER_RECORD_FAILED', 'an earlier record failed, so this one was given up')
     const transaction = this.#owner.transaction?.()
     const refusal = transaction?.refusal
     if (refusal !== undefined) for (const batch of [...queue.waiting]) this.#fail(queue, batch, refusal)
@@ -165,13 +175,14 @@ export class Sender {
     const readyUs = this.#readyUs(batch)
     if (readyUs > nowUs) return Math.min(readyUs, expiryUs)
     if (transaction?.admit(queue) === false) return expiryUs
-    const identity = transaction?.identity ?? this.#identity?.current()
+    const identity = transaction?.identity ?? this.#settings.identity ?? this.#identity?.current()
     if (this.#identity !== undefined && identity === undefined) return expiryUs
     queue.useTopicId(this.#services.metadata.topic(queue.topic)?.id ?? ZERO_UUID)
     const readiness = queue.readiness(identity, this.#settings.maxInFlight)
     if (readiness === 'needs-new-epoch') {
-      assert(this.#identity !== undefined, 'a transaction sends nothing after a failed batch')
-      this.#identity.renew(queue.identity)
+      assert(transaction === undefined, 'a transaction sends nothing after a failed batch')
+      if (this.#identity === undefined) this.#failAll(queue, 'EPOCH_SPENT', 'its sequence numbers cannot continue')
+      else this.#identity.renew(queue.identity)
       this.#drainAgain = true
     }
     if (readiness !== 'sendable') return expiryUs
@@ -254,6 +265,7 @@ export class Sender {
     const { code } = answer
     if (leavesFateUnknown(code)) batch.isUnknown = true
     if (refusesEpoch(code)) this.#identity?.discard(batch.producerId)
+    this.#isEpochSpent ||= refusesEpoch(code)
     const verdict = verdictOn(batch, queue, code)
     // Only the coordinator can bump the epoch of a transactional producer, and that ends the transaction.
     switch (verdict === 'renumber' && this.#owner.transaction !== undefined ? 'fail' : verdict) {
@@ -316,20 +328,17 @@ export class Sender {
     const outcome =
       batch.isUnknown && this.#services.rules.remembersUnknownAttempts ? afterIndefinite(failure) : failure
     queue.failed(batch)
+    this.#isEpochSpent ||= queue.hasGap
     this.#accumulator.settled(queue, batch)
     if (queue.isEmpty) this.#failing.delete(queue)
     else if (this.#settings.failsInOrder) this.#failing.add(queue)
     batch.fail(outcome)
   }
 
-  /**
-   * In-flight batches fail here later, when the broker rejects their sequence numbers. It accepts them only if it has
-   * the failed batch after all.
-   */
-  #failRest(queue: PartitionQueue): void {
-    const message = `${this.#about(queue)}: an earlier record failed, so this one was given up`
+  /** Fails the queue's batches that are not in flight. */
+  #failAll(queue: PartitionQueue, error: ClientErrorName, reason: string): void {
     for (const batch of [...queue.waiting])
-      this.#fail(queue, batch, clientFailure('definite', 'EARLIER_RECORD_FAILED', message))
+      this.#fail(queue, batch, clientFailure('definite', error, `${this.#about(queue)}: ${reason}`))
   }
 
   /** Fails the batches that are not in flight, because nothing is sent without a producer id. */

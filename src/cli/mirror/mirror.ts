@@ -65,6 +65,9 @@ export async function mirror(options: MirrorOptions): Promise<ExitCode> {
     const end = await Promise.race([
       watch(running, { ...options, needsTopics, warn: (text) => log('warn', text), signal: watching.signal }),
       running.failed,
+      running.replaced.then((failure) =>
+        Promise.reject(operatingFailure(`stopping: ${printable(failure.message)}`, failure)),
+      ),
       signalled,
     ])
     if (end !== 'signal') {

@@ -11,17 +11,17 @@
 import type { Consumer } from '../../client/consumer.ts'
 import { type ConsumedRecord, contentBytes } from '../../client/fetched-records.ts'
 import type { Failure } from '../../client/outcomes.ts'
-import { Producer } from '../../client/producer.ts'
 import type { SendOutcome } from '../../client/producer-batch.ts'
 import { partitionName } from '../../client/topic-partition.ts'
 import { promised } from '../../world/promises.ts'
 import type { MirrorContext } from './context.ts'
-import { type EncodingChoice, Encodings } from './encodings.ts'
+import { EncodingChoice } from './encoding-choice.ts'
 import { failureOf, MirrorError } from './mirror-error.ts'
 import { OffsetMap } from './offset-map.ts'
 import type { OffsetSyncs } from './offset-syncs.ts'
 import { mayBeSameTopic, mayBeSameTopics } from './records.ts'
-import { resume } from './resume.ts'
+import { resume, type Written } from './resume.ts'
+import type { TargetWriter } from './target-writer.ts'
 import type { Route } from './topics.ts'
 
 /** The progress of one partition. */
@@ -64,7 +64,7 @@ export class Copier {
   readonly #context: MirrorContext
   readonly #syncs: OffsetSyncs
   readonly #consumer: Consumer
-  readonly #encodings: Encodings
+  readonly #writer: TargetWriter
   readonly #rounds = new Set<Promise<unknown>>()
   readonly #onBug: (error: unknown) => void
   readonly #lanes = new Map<string, Lane>()
@@ -76,9 +76,10 @@ export class Copier {
   #positionsDueUs = 0
   #copied = 0
 
-  constructor(context: MirrorContext, syncs: OffsetSyncs, onBug: (error: unknown) => void) {
+  constructor(context: MirrorContext, { syncs, writer }: Written, onBug: (error: unknown) => void) {
     this.#context = context
     this.#syncs = syncs
+    this.#writer = writer
     this.#onBug = onBug
     this.#consumer = context.source.consumer({
       isolationLevel: 'read_committed',
@@ -86,7 +87,6 @@ export class Copier {
       maxPollRecords: context.world.sizes?.mirrorRoundRecords ?? ROUND_RECORDS_MAX,
       maxPollBytes: context.world.sizes?.mirrorRoundBytes ?? ROUND_BYTES_MAX,
     })
-    this.#encodings = new Encodings(context)
   }
 
   get progress(): readonly Progress[] {
@@ -114,7 +114,6 @@ export class Copier {
     const writes = [...this.#byLane(polled.records)].map(([lane, records]) => this.#write(lane, records))
     this.#notePositions()
     if (writes.length === 0) return
-    this.#encodings.flush()
     const round: Promise<unknown> = Promise.all(writes)
       .catch(this.#onBug)
       .then(() => this.#rounds.delete(round))
@@ -143,7 +142,7 @@ export class Copier {
     for (const [name, route] of wanted) {
       if (this.#lanes.has(name)) continue
       const fresh = { state: 'waiting', next: undefined, isAssigned: false, failures: 0, retryAtUs: 0 } as const
-      this.#lanes.set(name, { ...fresh, route, encoding: this.#encodings.newChoice() })
+      this.#lanes.set(name, { ...fresh, route, encoding: new EncodingChoice(this.#context.settings.compression) })
     }
   }
 
@@ -159,7 +158,7 @@ export class Copier {
   async #resume(lane: Lane): Promise<void> {
     lane.state = 'resuming'
     this.#resuming++
-    const resumed = resume(this.#context, this.#syncs, lane.route).then((next) => {
+    const resumed = resume(this.#context, { syncs: this.#syncs, writer: this.#writer }, lane.route).then((next) => {
       lane.next = next
       lane.state = 'reading'
       this.#context.log('debug', `copying ${partitionName(lane.route)} from offset ${next}`)
@@ -200,14 +199,13 @@ export class Copier {
     const sizes = round.map(contentBytes)
     const bytes = sizes.reduce((sum, size) => sum + size, 0)
     const encoding = lane.encoding.forRound(sizes.reduce((max, size) => Math.max(max, size), 0))
-    const producer = this.#encodings.producerFor(encoding)
     lane.state = 'writing'
     this.#inFlightBytes += bytes
-    const outcomes = await Producer.sendAll(
-      producer,
-      round.map(({ key, value, headers, timestampMs }) => ({ topic, partition, key, value, headers, timestampMs })),
-    )
+    const sent = this.#writer.write({ topic, partition }, round, encoding)
+    const failure = await failureOf(sent)
     this.#inFlightBytes -= bytes
+    if (failure !== undefined) return this.#suspend(lane, failure.message)
+    const outcomes = await sent
     const count = this.#noteWritten(lane, round, outcomes)
     if (count === undefined)
       return this.#suspend(lane, 'the target has lost records that it had acknowledged, so the copy starts over')

@@ -3,8 +3,7 @@
  * of both clusters and has no local state, so it may be killed at any moment. A task that fails logs the reason and
  * retries.
  *
- * Only one mirror may run for each direction, because without transactions nothing fences a second one. Source:
- * KIP-382.
+ * A new mirror fences the one before it, which then stops its tasks (`ownership.ts`). Source: KIP-382.
  */
 
 import type { TopicPartition } from '../../client/topic-partition.ts'
@@ -14,8 +13,10 @@ import type { MirrorContext } from './context.ts'
 import { Copier } from './copier.ts'
 import { MirrorError, resultOf } from './mirror-error.ts'
 import { OffsetSyncs } from './offset-syncs.ts'
+import { Ownership } from './ownership.ts'
 import { encodeHeartbeat } from './records.ts'
 import { StateTopic } from './state-topic.ts'
+import { TargetWriter } from './target-writer.ts'
 import { Tasks } from './tasks.ts'
 import { HEARTBEATS } from './topic-names.ts'
 import { type Survey, Topics } from './topics.ts'
@@ -36,6 +37,8 @@ const PENDING_MS = 1000
 export class Mirror {
   readonly #context: MirrorContext
   readonly #tasks: Tasks
+  readonly #ownership: Ownership
+  readonly #writer: TargetWriter
   readonly #syncs: OffsetSyncs
   readonly #topics: Topics
   readonly #copier: Copier
@@ -51,10 +54,21 @@ export class Mirror {
     const reverse = new OffsetSyncs(source, settings.targetAlias, settings.offsetLagMax)
     this.#context = context
     this.#tasks = new Tasks(context)
-    this.#syncs = new OffsetSyncs(target, settings.sourceAlias, settings.offsetLagMax)
+    this.#ownership = new Ownership(context)
+    const writer = new TargetWriter(context, this.#ownership)
+    this.#writer = writer
+    this.#syncs = new OffsetSyncs(target, settings.sourceAlias, settings.offsetLagMax, (place, records) =>
+      writer.write(place, records),
+    )
     this.#topics = new Topics(context, this.#syncs, reverse)
-    this.#copier = new Copier(context, this.#syncs, this.#tasks.fail)
+    this.#copier = new Copier(context, { syncs: this.#syncs, writer }, this.#tasks.fail)
     this.#checkpoints = new Checkpoints(context, this.#syncs, reverse)
+    void this.replaced.then(() => this.#tasks.stop())
+  }
+
+  /** Resolves with the reason when a later mirror has fenced this one. */
+  get replaced(): Promise<MirrorError> {
+    return this.#ownership.replaced
   }
 
   /** Rejects if a task hits a bug. */
@@ -62,13 +76,14 @@ export class Mirror {
     return this.#tasks.failed
   }
 
-  /** Loads the saved progress and starts the tasks. @throws {MirrorError}, in which case no task is running */
+  /** Fences earlier mirrors, loads their progress and starts the tasks. @throws {MirrorError}, in which case no task is running */
   async start(): Promise<void> {
     const { settings } = this.#context
     const tasks = this.#tasks
     await this.#syncs.topic.create(settings.replicationFactor)
     await this.#refuseSameCluster()
-    await Promise.all([this.#syncs.load(), this.#checkpoints.load()])
+    const syncsEnd = await this.#writer.start()
+    await Promise.all([this.#syncs.load(syncsEnd), this.#checkpoints.load()])
     await this.#refresh()
     const refreshMs = () =>
       Math.min(settings.refreshIntervalMs, this.#survey.pending.length > 0 ? PENDING_MS : Infinity)
@@ -78,6 +93,12 @@ export class Mirror {
       () => this.#copier.step(),
     )
     tasks.repeat('look for topics', refreshMs, () => this.#refresh())
+    // A mirror that has nothing to write gets no error from the broker.
+    tasks.repeat(
+      'look for a later mirror',
+      () => settings.refreshIntervalMs,
+      () => this.#ownership.check(),
+    )
     tasks.repeat(
       'save its progress',
       () => settings.saveIntervalMs,

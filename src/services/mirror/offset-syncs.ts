@@ -8,7 +8,7 @@ import type { TopicPartition } from '../../client/topic-partition.ts'
 import { ZERO_UUID } from '../../protocol/uuid.ts'
 import { OffsetMap } from './offset-map.ts'
 import { decodeOffsetSync, encodeOffsetSync, mayBeSameTopics, type Run, type TopicIds } from './records.ts'
-import { StateTopic } from './state-topic.ts'
+import { StateTopic, type Write } from './state-topic.ts'
 import { offsetSyncsTopic } from './topic-names.ts'
 
 /** A partition of the source, with the ids of its topic and of the copy. */
@@ -29,20 +29,22 @@ export class OffsetSyncs {
   readonly topic: StateTopic
   readonly #lagMax: number
   readonly #entries = new Map<string, Entry>()
+  readonly #forgotten = new Set<string>()
   #saving: Promise<void> | undefined
 
-  /** `client` connects to the target of the mirror whose source is named `sourceAlias`. */
-  constructor(client: Client, sourceAlias: string, lagMax: number) {
-    this.topic = new StateTopic(client, offsetSyncsTopic(sourceAlias))
+  /** `client` connects to the target of the mirror whose source is named `sourceAlias`. Only that mirror gives `write`. */
+  constructor(client: Client, sourceAlias: string, lagMax: number, write?: Write) {
+    this.topic = new StateTopic(client, offsetSyncsTopic(sourceAlias), write)
     this.#lagMax = lagMax
   }
 
-  /** Reads the offset syncs that were written since the last call. @throws {MirrorError} */
-  load(): Promise<void> {
+  /** Reads the offset syncs that were written since the last call, at least up to `endOffset`. @throws {MirrorError} */
+  load(endOffset?: number): Promise<void> {
     return this.topic.readNew((record) => {
       const sync = decodeOffsetSync(record)
-      if (sync !== undefined) this.#entryOf(sync).map.add(sync.upstream, sync.downstream, sync.count)
-    })
+      if (sync?.count === 0) this.#entries.delete(partitionKey(sync))
+      else if (sync !== undefined) this.#entryOf(sync).map.add(sync.upstream, sync.downstream, sync.count)
+    }, endOffset)
   }
 
   /** Returns undefined if nothing was copied, or if the map belongs to deleted topics with the same names. */
@@ -59,9 +61,21 @@ export class OffsetSyncs {
     entry.unsavedFrom = Math.min(entry.unsavedFrom, runs[0]!.upstream)
   }
 
-  /** Drops a map that is wrong because one of the logs has lost records. The next runs also replace it in the topic. */
+  /** Drops a map that is wrong because one of the logs has lost records. Call `saveForgotten` before copying again. */
   forget(place: Place): void {
     this.#entries.delete(partitionKey(place))
+    this.#forgotten.add(partitionKey(place))
+  }
+
+  /**
+   * Discards a forgotten map in the topic too. Otherwise the next mirror would continue at its end, although older records have
+   * been copied again after it. @throws {MirrorError}
+   */
+  async saveForgotten(place: Place): Promise<void> {
+    if (!this.#forgotten.has(partitionKey(place))) return
+    await this.save()
+    await this.topic.write([encodeOffsetSync({ ...place, upstream: 0, downstream: 0, count: 0 })])
+    this.#forgotten.delete(partitionKey(place))
   }
 
   /**

@@ -1,7 +1,8 @@
 /** Reads a known range of offsets from one partition. */
 
 import type { Client } from '../../client/client.ts'
-import type { ConsumedRecord } from '../../client/fetched-records.ts'
+import { Consumer } from '../../client/consumer.ts'
+import type { ConsumedRecord, ProducedRecord } from '../../client/fetched-records.ts'
 import { readRanges } from '../../client/read-ranges.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
 import { MirrorError, resultOf } from './mirror-error.ts'
@@ -24,14 +25,15 @@ export async function rangeOf(client: Client, { topic, partition }: TopicPartiti
 }
 
 /** The committed records of the range, in order. @throws {MirrorError} */
-export async function* readRange(client: Client, range: Range): AsyncGenerator<ConsumedRecord, undefined> {
+export async function* readRange(client: Client, range: Range): AsyncGenerator<ProducedRecord, undefined> {
   const { topic, partition, start, end } = range
   if (start >= end) return
   const consumer = client.consumer({ isolationLevel: 'read_committed', maxPollBytes: POLL_BYTES_MAX })
+  Consumer.includeProducers(consumer)
   const ranges = [{ topic, partition, from: start, offset: end }]
   try {
     for await (const records of readRanges(consumer, ranges, PATIENCE, (failure) => new MirrorError(failure)))
-      yield* records
+      yield* records as readonly ProducedRecord[]
   } finally {
     consumer.close()
   }

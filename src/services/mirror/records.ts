@@ -7,6 +7,8 @@
  *
  * An offset sync names one record and its copy. Ours have a header, which MirrorMaker ignores: `samsa.run`,
  * `[count i64][source topic id][target topic id]`, says that `count` records, ending with this one, are consecutive in both logs.
+ * A count of 0 discards the partition's earlier offset syncs. A lease is an offset sync for a partition that cannot exist: its
+ * topic is empty, its partition is −2 or, if it is confirmed, −3, and its two offsets are a producer id and a generation.
  * Checkpoints have `samsa.topic`, the id of the topic that their downstream offset belongs to.
  */
 
@@ -43,7 +45,18 @@ export interface Checkpoint extends TopicPartition {
   readonly targetId: Uuid
 }
 
+/** The right to write with one producer epoch. See `ownership.ts`. */
+export interface Lease {
+  /** Counts the leases of one direction, from 0. */
+  readonly generation: number
+  readonly producerId: number
+  readonly isConfirmed: boolean
+}
+
 export type RecordContent = Pick<DecodedRecord, 'key' | 'value' | 'headers'>
+
+const RESERVED = -2
+const CONFIRMED = -3
 
 const always = { versions: '0+' } as const
 const layout = <const F extends Fields>(name: string, fields: F) =>
@@ -85,11 +98,27 @@ export function encodeOffsetSync(sync: OffsetSync): RecordContent {
 export function decodeOffsetSync(record: RecordContent): OffsetSync | undefined {
   const key = decoded(syncKey, record.key)
   const last = decoded(syncValue, record.value)
-  if (key === undefined || last === undefined) return undefined
+  if (key === undefined || last === undefined || key.topic === '') return undefined
   const run = headerOf(runHeader, record) ?? { count: 1, sourceId: ZERO_UUID, targetId: ZERO_UUID }
   const upstream = last.upstream - run.count + 1
   const downstream = last.downstream - run.count + 1
-  return run.count < 1 || upstream < 0 || downstream < 0 ? undefined : { ...key, ...run, upstream, downstream }
+  return run.count < 0 || upstream < 0 || downstream < 0 ? undefined : { ...key, ...run, upstream, downstream }
+}
+
+/** For the topic of offset syncs. */
+export function encodeLease({ generation, producerId, isConfirmed }: Lease): RecordContent {
+  const key = encodeMessage(syncKey, 0, { topic: '', partition: isConfirmed ? CONFIRMED : RESERVED })
+  return { key, value: encodeMessage(syncValue, 0, { upstream: producerId, downstream: generation }), headers: [] }
+}
+
+/** Returns undefined if the record is not a lease. */
+export function decodeLease(record: RecordContent): Lease | undefined {
+  const key = decoded(syncKey, record.key)
+  if (key?.topic !== '' || (key.partition !== RESERVED && key.partition !== CONFIRMED)) return undefined
+  const { upstream: producerId = -1, downstream: generation = -1 } = decoded(syncValue, record.value) ?? {}
+  return producerId < 0 || generation < 0
+    ? undefined
+    : { generation, producerId, isConfirmed: key.partition === CONFIRMED }
 }
 
 /** For the topic `SOURCE.checkpoints.internal`. */

@@ -5,6 +5,9 @@
  * acknowledged. If this tail equals the next records of the source, it counts as copied, so a crash causes no
  * duplicates. If any record differs, the whole tail is copied again. Accepting only a part would leave copies that are
  * not followed by all later records, and a checkpoint of an earlier incarnation may point at one of them.
+ *
+ * The tail is also copied again if a later epoch than its own may have begun to write. That epoch's first batch can still arrive,
+ * and may repeat only the beginning of the tail. Its older values would then be the last ones.
  */
 
 import { partitionName } from '../../client/topic-partition.ts'
@@ -13,10 +16,17 @@ import { OffsetMap } from './offset-map.ts'
 import type { OffsetSyncs } from './offset-syncs.ts'
 import { type Range, rangeOf, readRange, recordAt } from './read-range.ts'
 import type { Run } from './records.ts'
+import type { TargetWriter } from './target-writer.ts'
 import type { Route } from './topics.ts'
 
+/** The parts of a mirror that know what has been written. */
+export interface Written {
+  readonly syncs: OffsetSyncs
+  readonly writer: TargetWriter
+}
+
 /** The offset of the source to read next. @throws {MirrorError} */
-export async function resume(context: MirrorContext, syncs: OffsetSyncs, route: Route): Promise<number> {
+export async function resume(context: MirrorContext, { syncs, writer }: Written, route: Route): Promise<number> {
   const { source, target, log } = context
   const name = partitionName(route)
   const original = await rangeOf(source, route)
@@ -26,6 +36,7 @@ export async function resume(context: MirrorContext, syncs: OffsetSyncs, route: 
     log('warn', `the source or the target has lost records of ${name}; starting over at offset ${original.start}`)
     syncs.forget(route)
   }
+  await syncs.saveForgotten(route)
   const { upstream = original.start, downstream = copy.start } = syncs.mapOf(route)?.end ?? {}
   if (upstream < original.start) {
     log(
@@ -35,7 +46,7 @@ export async function resume(context: MirrorContext, syncs: OffsetSyncs, route: 
     return original.start
   }
   const tail = { ...copy, start: Math.max(downstream, copy.start) }
-  const found = await matched(context, { ...original, start: upstream }, tail)
+  const found = await matched(context, writer, { ...original, start: upstream }, tail)
   if (found === undefined)
     log('info', `the copy of ${name} ends with other records than expected; it may get duplicates`)
   else syncs.add(route, found.runs)
@@ -50,18 +61,25 @@ async function holds(context: MirrorContext, end: Omit<Run, 'count'>, original: 
   return record === undefined || found === undefined || context.rules.isCopy(found, record)
 }
 
-/** Undefined unless the whole tail is a copy of the first records of `original`. */
-async function matched(context: MirrorContext, original: Range, tail: Range): Promise<OffsetMap | undefined> {
+/** Undefined unless the whole tail is a copy of the first records of `original`, and cannot be overtaken. */
+async function matched(
+  context: MirrorContext,
+  writer: TargetWriter,
+  original: Range,
+  tail: Range,
+): Promise<OffsetMap | undefined> {
   const { source, target, settings, rules } = context
   const map = new OffsetMap(settings.offsetLagMax)
   const originals = readRange(source, original)
+  let mayBeOvertaken = false
   try {
     for await (const found of readRange(target, tail)) {
       const { value: record } = await originals.next()
       if (record === undefined || !rules.isCopy(found, record)) return undefined
       map.add(record.offset, found.offset, 1)
+      mayBeOvertaken = writer.mayBeOvertaken(found)
     }
-    return map
+    return mayBeOvertaken ? undefined : map
   } finally {
     await originals.return(undefined)
   }

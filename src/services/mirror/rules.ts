@@ -15,6 +15,11 @@ export interface MirrorRules {
    * again.
    */
   isCopy(found: ConsumedRecord, original: ConsumedRecord): boolean
+  /**
+   * Whether a new epoch keeps the producer id. Otherwise the target accepts the late requests of earlier mirrors, and their older
+   * values win in a compacted copy.
+   */
+  readonly keepsProducerId: boolean
 }
 
 export const mirrorRules: MirrorRules = {
@@ -27,6 +32,7 @@ export const mirrorRules: MirrorRules = {
     found.headers.every(
       ({ key, value }, at) => key === original.headers[at]!.key && areEqual(value, original.headers[at]!.value),
     ),
+  keepsProducerId: true,
 }
 
 function areEqual(one: Uint8Array | null, other: Uint8Array | null): boolean {

@@ -26,7 +26,7 @@ export class Tasks {
       while (!this.#isStopped) {
         if (pauseMs() > 0) await this.#sleep(pauseMs())
         const failure = this.#isStopped ? undefined : await failureOf(step())
-        if (failure?.code === 'CLOSED') return
+        if (failure?.code === 'CLOSED' || failure?.code === 'FENCED') return
         if (failure !== undefined) this.#context.log('warn', `cannot ${what}, will retry: ${failure.message}`)
       }
     }

@@ -4,13 +4,15 @@
  *     key                                value
  *     ["fence"]                          []
  *     ["row", epoch, inputOffset, key]   [value], or [] if the row was deleted
- *     ["checkpoint", epoch, inputOffset] [expectedOffset, checksum]
+ *     ["checkpoint", epoch, inputOffset] [expectedOffset, checksum, producerId, producerEpoch, topicId]
  *
  * The epoch identifies the writer, so no two writes share a key and compaction never replaces a row with a stale or
- * uncommitted version. A tombstone removes a version when it is no longer needed.
+ * uncommitted version. A tombstone removes a version when it is no longer needed. The last three values of a checkpoint
+ * are optional.
  */
 
 import type { ConsumedRecord } from '../../client/fetched-records.ts'
+import type { ProducerIdAndEpoch } from '../../client/partition-queue.ts'
 import { decodeUtf8OrEmpty } from '../../protocol/utf8.ts'
 import { ProcessorError } from './processor-error.ts'
 
@@ -39,6 +41,13 @@ export interface Checkpoint extends Stored {
   readonly expectedOffset: number
   /** The sum of the changelog offsets of the table's rows, modulo 2^32. */
   readonly checksum: number
+  readonly output: OutputIdentity | undefined
+}
+
+/** The producer with which the writer of a checkpoint sends its output. */
+export interface OutputIdentity extends ProducerIdAndEpoch {
+  /** The id of the changelog. In a copy on another cluster, the producer id may be somebody else's. */
+  readonly topicId: string
 }
 
 export const fenceRecord: ChangelogRecord = { key: '["fence"]', value: '[]' }
@@ -51,11 +60,11 @@ export function rowRecord(epoch: number, inputOffset: number, key: string, json:
 /** See `Checkpoint` for the fields. */
 export function checkpointRecord(
   epoch: number,
-  inputOffset: number,
-  expectedOffset: number,
-  checksum: number,
+  { inputOffset, expectedOffset, checksum }: Pick<Checkpoint, 'inputOffset' | 'expectedOffset' | 'checksum'>,
+  output: OutputIdentity,
 ): ChangelogRecord {
-  return { key: JSON.stringify(['checkpoint', epoch, inputOffset]), value: JSON.stringify([expectedOffset, checksum]) }
+  const value = [expectedOffset, checksum, output.producerId, output.epoch, output.topicId]
+  return { key: JSON.stringify(['checkpoint', epoch, inputOffset]), value: JSON.stringify(value) }
 }
 
 /** @throws {ProcessorError} if no processor wrote the record */
@@ -71,9 +80,11 @@ export function decodeChangelogRecord(
   if (kind === 'row' && typeof key === 'string' && value !== undefined) {
     return { kind, id, offset, key, json: JSON.stringify(value[0]) }
   }
-  const [expectedOffset, checksum] = value ?? []
+  const [expectedOffset, checksum, producerId, epoch, topicId] = value ?? []
   if (kind === 'checkpoint' && isCount(inputOffset) && isCount(expectedOffset) && isCount(checksum)) {
-    return { kind, id, offset, inputOffset, expectedOffset, checksum }
+    const hasOutput = isCount(producerId) && isCount(epoch) && typeof topicId === 'string'
+    const output = hasOutput ? { producerId, epoch, topicId } : undefined
+    return { kind, id, offset, inputOffset, expectedOffset, checksum, output }
   }
   throw foreignRecord(record)
 }

@@ -8,11 +8,15 @@
  * - `restore` appends a fence, which shifts the next checkpoint of every earlier writer, and reads the log up to it.
  * - `commit` appends the changed rows, then a checkpoint. Rows after the last valid checkpoint do not count.
  *
+ * The output is fenced by the broker (`GivenIdentity` in `client/options.ts`). A checkpoint holds the producer id and epoch of its
+ * writer's output, and `restore` ends with a checkpoint that has the next epoch. Only one writer's can count, so no epoch is used twice.
+ *
  * After any failure the object is unusable: restore a new one.
  */
 
-import type { Client } from '../../client/client.ts'
+import { Client } from '../../client/client.ts'
 import type { Producer } from '../../client/producer.ts'
+import { EPOCH_MAX } from '../../client/producer-identity.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
 import { assert } from '../../world/assert.ts'
 import type { Sizes } from '../../world/sizes.ts'
@@ -22,10 +26,11 @@ import {
   checkpointRecord,
   decodeChangelogRecord,
   fenceRecord,
+  type OutputIdentity,
   type RowVersion,
   rowRecord,
 } from './changelog-records.ts'
-import { ProcessorError } from './processor-error.ts'
+import { ProcessorError, succeeded } from './processor-error.ts'
 import type { StreamRules } from './rules.ts'
 import { sendAll } from './send-all.ts'
 import { checksumMismatch, type ProcessedBatch, readChangelog, type TableStore } from './table-store.ts'
@@ -47,6 +52,8 @@ export class Changelog implements TableStore {
   readonly #rows = new Map<string, RowVersion>()
   #checkpoint: Pick<Checkpoint, 'id' | 'inputOffset' | 'checksum'> | undefined
   #expectedOffset: number
+  /** Defined once `restore` has loaded the table. */
+  #output: { readonly identity: OutputIdentity; readonly producer: Producer } | undefined
   /** Records that no restore needs. The next commit writes their tombstones before its checkpoint. */
   #obsolete: string[] = []
   /** Deletions become obsolete one commit after the versions that they hide, which could otherwise reappear. */
@@ -64,10 +71,11 @@ export class Changelog implements TableStore {
     const [epoch] = await sendAll(services.producer, [{ ...place, ...fenceRecord }])
     if (epoch === undefined) throw fenced(place)
     const changelog = new Changelog(services, place, epoch)
-    const entries = await changelog.#read()
+    const { entries, topicId } = await changelog.#read()
     // A later owner may have deleted records while we read. A second fence proves that there is no later owner.
     await changelog.#append([fenceRecord])
-    changelog.#load(entries)
+    const previous = changelog.#load(entries)?.output
+    await changelog.#takeOutput(previous?.topicId === topicId ? previous : undefined, topicId)
     return changelog
   }
 
@@ -83,7 +91,8 @@ export class Changelog implements TableStore {
 
   /** Output is acknowledged before the checkpoint is written. A crash between the two repeats output and never loses it. */
   async write({ output, changes, inputOffset }: ProcessedBatch): Promise<void> {
-    const { producer, rules, sizes } = this.#services
+    const { rules, sizes } = this.#services
+    const { producer } = this.#output!
     if (rules.awaitsOutput) await sendAll(producer, output, sizes?.processorPendingBytes)
     await this.commit(changes, inputOffset)
     if (!rules.awaitsOutput) await sendAll(producer, output, sizes?.processorPendingBytes)
@@ -92,6 +101,24 @@ export class Changelog implements TableStore {
   /** Stores the changes (JSON by key; undefined deletes) and the offset, all or nothing. @throws {ProcessorError} */
   async commit(changes: ReadonlyMap<string, string | undefined>, inputOffset: number): Promise<void> {
     assert(inputOffset > this.inputOffset, 'each checkpoint covers more input, so its keys are new')
+    await this.#store(changes, inputOffset)
+  }
+
+  close(): void {
+    this.#output?.producer.close()
+  }
+
+  async #takeOutput(previous: OutputIdentity | undefined, topicId: string): Promise<void> {
+    const { client, rules } = this.#services
+    const identity =
+      previous !== undefined && previous.epoch < EPOCH_MAX && rules.keepsProducerId
+        ? { ...previous, epoch: previous.epoch + 1 }
+        : { producerId: succeeded(await Client.newProducerId(client)).value, epoch: 0, topicId }
+    this.#output = { identity, producer: Client.producerAs(client, { identity }) }
+    await this.#store(new Map(), this.inputOffset)
+  }
+
+  async #store(changes: ReadonlyMap<string, string | undefined>, inputOffset: number): Promise<void> {
     const records: ChangelogRecord[] = this.#obsolete.map((key) => ({ key, value: null }))
     const versions: RowVersion[] = []
     let checksum = this.#checkpoint?.checksum ?? 0
@@ -105,7 +132,8 @@ export class Changelog implements TableStore {
       checksum = (checksum - (previous?.offset ?? 0) + (json === undefined ? 0 : offset)) >>> 0
     }
     await this.#append(records)
-    const checkpoint = checkpointRecord(this.#epoch, inputOffset, this.#expectedOffset, checksum)
+    const position = { inputOffset, expectedOffset: this.#expectedOffset, checksum }
+    const checkpoint = checkpointRecord(this.#epoch, position, this.#output!.identity)
     await this.#append([checkpoint])
 
     this.#obsolete = this.#deletions
@@ -123,18 +151,19 @@ export class Changelog implements TableStore {
     }
   }
 
-  /** Returns the rows and checkpoints that have no tombstone, in log order. */
-  async #read(): Promise<(RowVersion | Checkpoint)[]> {
+  /** Returns the rows and checkpoints that have no tombstone, in log order, and the topic's id. */
+  async #read(): Promise<{ entries: (RowVersion | Checkpoint)[]; topicId: string }> {
     const entries = new Map<string, RowVersion | Checkpoint>()
-    await readChangelog(this.#services, this.#place, this.#epoch, (record) => {
+    const topicId = await readChangelog(this.#services, this.#place, this.#epoch + 1, (record) => {
       const entry = decodeChangelogRecord(record)
       if (entry.kind === 'row' || entry.kind === 'checkpoint') entries.set(entry.id, entry)
       else entries.delete(entry.id)
     })
-    return [...entries.values()]
+    return { entries: [...entries.values()], topicId }
   }
 
-  #load(entries: readonly (RowVersion | Checkpoint)[]): void {
+  /** Returns the last valid checkpoint. */
+  #load(entries: readonly (RowVersion | Checkpoint)[]): Checkpoint | undefined {
     const checkpoint = entries
       .filter((entry) => entry.kind === 'checkpoint')
       .findLast(({ expectedOffset, offset }) => this.#services.rules.isUninterrupted(expectedOffset, offset))
@@ -145,6 +174,7 @@ export class Changelog implements TableStore {
     }
     const checksum = [...this.#rows.values()].reduce((sum, { offset }) => (sum + offset) >>> 0, 0)
     if (checksum !== (checkpoint?.checksum ?? 0)) throw checksumMismatch(this.#place)
+    return checkpoint
   }
 
   #apply(version: RowVersion): void {

@@ -146,7 +146,7 @@ export class Processor<Value = unknown> {
   }
 
   #drop(partition: number): void {
-    this.#tasks.get(partition)?.changelog.close?.()
+    this.#tasks.get(partition)?.changelog.close()
     this.#tasks.delete(partition)
   }
 

@@ -10,6 +10,8 @@ export interface StreamRules {
   readonly isProcessed: (offset: number, checkpointedOffset: number) => boolean
   /** Whether output is acknowledged before the checkpoint is written. Otherwise a crash loses it. */
   readonly awaitsOutput: boolean
+  /** Whether a new owner sends output with the stored producer id. Otherwise a late duplicate can follow a newer result. */
+  readonly keepsProducerId: boolean
   /** With `exactlyOnce`: whether the output and its checkpoint share a transaction. Otherwise a crash repeats the output. */
   readonly commitsAtomically: boolean
 }
@@ -19,5 +21,6 @@ export const streamRules: StreamRules = {
   isUninterrupted: (expectedOffset, offset) => offset === expectedOffset,
   isProcessed: (offset, checkpointedOffset) => offset < checkpointedOffset,
   awaitsOutput: true,
+  keepsProducerId: true,
   commitsAtomically: true,
 }

@@ -4,6 +4,7 @@ import type { Client } from '../../client/client.ts'
 import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import type { ProducerRecord } from '../../client/record-to-send.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
+import type { Uuid } from '../../protocol/uuid.ts'
 import type { Sizes } from '../../world/sizes.ts'
 import { ProcessorError, succeeded } from './processor-error.ts'
 
@@ -25,19 +26,22 @@ export interface TableStore {
   /** Produces the output, and stores the changes with their checkpoint. @throws {ProcessorError} */
   write(batch: ProcessedBatch): Promise<void>
   /** Closes the connections that only this store uses. */
-  close?(): void
+  close(): void
 }
 
 /** A restore fails if no record arrives for this long. */
 const RESTORE_STALL_MS = 30_000
 
-/** Visits the committed records from the start of the partition to at least `endOffset`. @throws {ProcessorError} */
+/**
+ * Visits the committed records from the start of the partition to at least `endOffset`, and returns the topic's id.
+ * @throws {ProcessorError}
+ */
 export async function readChangelog(
   { client, sizes }: { readonly client: Client; readonly sizes?: Sizes | undefined },
   { topic, partition }: TopicPartition,
   endOffset: number,
   visit: (record: ConsumedRecord) => void,
-): Promise<void> {
+): Promise<Uuid> {
   const stallMs = sizes?.processorRestoreStallMs ?? RESTORE_STALL_MS
   const consumer = client.consumer({ isolationLevel: 'read_committed' })
   consumer.assign([{ topic, partition, from: 'earliest' }])
@@ -48,7 +52,9 @@ export async function readChangelog(
     }
     for (const record of records) visit(record)
   }
+  const topicId = consumer.topicId(topic)
   consumer.close()
+  return topicId
 }
 
 /** The error of a restore whose rows do not have the checksum of their checkpoint. */

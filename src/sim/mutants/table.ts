@@ -82,6 +82,7 @@ import { fencedProducerGetsAnEpoch } from './kip-360-fenced-producer-gets-an-epo
 import { numbersUsedTwice } from './kip-360-numbers-used-twice.ts'
 import { renewedByAnotherUser } from './kip-368-renewed-by-another-user.ts'
 import { sessionNeverExpires } from './kip-368-session-never-expires.ts'
+import { mirrorFencesNobody } from './kip-382-mirror-fences-nobody.ts'
 import { resumedByCounting } from './kip-382-resumed-by-counting.ts'
 import { translatedOneTooFar } from './kip-382-translated-one-too-far.ts'
 import { validationSetsLogLevels } from './kip-412-validation-sets-log-levels.ts'
@@ -176,6 +177,7 @@ import { wipedVoterVotes } from './samsa-wiped-voter-votes.ts'
 import { checkpointBeforeOutput } from './streams-checkpoint-before-output.ts'
 import { inputCountedTwice } from './streams-input-counted-twice.ts'
 import { outputCommittedAlone } from './streams-output-committed-alone.ts'
+import { zombieWritesOutput } from './streams-zombie-writes-output.ts'
 import { zombieWritesState } from './streams-zombie-writes-state.ts'
 
 /** Every known bug that can be put into a simulated broker. */
@@ -296,12 +298,14 @@ export const mutants: readonly Mutant[] = [
   throttledButNotMuted,
   mutedForTooLong,
   zombieWritesState,
+  zombieWritesOutput,
   inputCountedTwice,
   checkpointBeforeOutput,
   outputCommittedAlone,
   aCheckpointBeforeItsRecords,
   translatedOneTooFar,
   resumedByCounting,
+  mirrorFencesNobody,
   oldWriterNotFenced,
   idAssignedTwice,
   idReusedAfterCompaction,

@@ -9,7 +9,9 @@ import { oracleAnomalies } from '../../workloads/oracles/oracle-anomalies.ts'
 import { invariantsByArea } from '../invariants/table.ts'
 import { currentName } from '../plan/former-names.ts'
 import { checkpointsFollowRecords } from '../programs/mirror/checkpoints-follow-records.ts'
+import { mirrorFencesPredecessors } from '../programs/mirror/fences-predecessors.ts'
 import { checkpointsFollowOutput } from '../programs/processors/checkpoints-follow-output.ts'
+import { processorFencesPredecessors } from '../programs/processors/fences-predecessors.ts'
 import { outputCommitsWithCheckpoint } from '../programs/processors/output-commits-with-checkpoint.ts'
 import { writersAreFenced } from '../programs/registry/writers-are-fenced.ts'
 import { checkedCounter, runsCounter, SHORT_RUNS, serviceCounter } from '../run/counters.ts'
@@ -40,8 +42,8 @@ const OF_PROGRESS = ['L2 everything is answered', 'L8 nothing leaks', 'the mirro
 
 const invariantsOfServices = {
   'Schema registry': [writersAreFenced],
-  Mirror: [checkpointsFollowRecords],
-  'Stream processors': [checkpointsFollowOutput, outputCommitsWithCheckpoint],
+  Mirror: [checkpointsFollowRecords, mirrorFencesPredecessors],
+  'Stream processors': [checkpointsFollowOutput, outputCommitsWithCheckpoint, processorFencesPredecessors],
 }
 
 const catalog: readonly Entry[] = [
@@ -65,6 +67,8 @@ const catalog: readonly Entry[] = [
   ...entries('Mirror', serviceCounter('mirror'), {
     'mirrored records keep their order':
       'A mirror copies every record unchanged, and none before those that precede it.',
+    'the last copies are in order':
+      'A mirror repeats a record only with all later ones, so a compacted copy has the newest values.',
     'mirrored records do not come back': 'No mirror copies a record back to the cluster that it came from.',
     'translated offsets skip nothing': 'A group that moves to the other cluster misses no record.',
     'the mirror catches up': 'Once faults are healed, the target gets all records, settings and group offsets.',
@@ -81,6 +85,7 @@ const catalog: readonly Entry[] = [
     'output is produced at least once': 'Every result of checkpointed input is in the output.',
     'output is committed exactly once':
       'With exactlyOnce, the committed output has each result once, in the order of the input.',
+    'the last output of a key is its newest': 'A repeated result is followed by all later ones for its key.',
     'output follows from the input': 'The output holds only correct results, and duplicates can be recognized.',
   }),
   ...entries('Services', serviceCounter('services'), {

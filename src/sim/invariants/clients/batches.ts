@@ -24,12 +24,15 @@ export const batchesFollowTheOptions = protocolRule('S51 producers follow their 
 })
 
 function checkContent({ name, producer }: Client, { topic, partition, header, sends }: SentBatch): Outcome {
-  const { compression, batchBytes, idempotent } = producer!.settings
+  const { batchBytes, idempotent, identity, encodingOf } = producer!.settings
+  const { compression } = encodingOf?.({ topic, partition }) ?? producer!.settings
   const what = `a batch of ${name} for ${topic}-${partition}`
   if (sends.length !== header.recordCount) return `${what} has records whose sends have ended`
   if (header.compression !== compression)
     return `${what} has compression ${header.compression} instead of ${compression}`
   if (header.producerId >= 0 !== idempotent) return `${what} has the producer id ${header.producerId}`
+  if (identity !== undefined && (header.producerId !== identity.producerId || header.producerEpoch !== identity.epoch))
+    return `${what} is from ${producerOf(header)}, which is not the identity that it was given`
   if (sends.length > 1 && compression === 'none' && header.sizeBytes > batchBytes)
     return `${what} has ${header.sizeBytes} bytes, but batchBytes is ${batchBytes}`
   for (const { record, partition: given, partitionCount = 0 } of sends) {

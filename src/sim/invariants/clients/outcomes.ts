@@ -79,6 +79,8 @@ function hasCause(client: Client, send: PendingSend, { error }: Failure): boolea
       return mayExceed(sends.values(), settings.bufferBytes)
     case 'EARLIER_RECORD_FAILED':
       return settings.failsInOrder && failedUs >= 0
+    case 'EPOCH_SPENT':
+      return settings.identity !== undefined && (failedUs >= 0 || client.producer!.wereNumbersRefused)
     case 'TRANSACTION_ABORTED':
       return isTransactional && (step === 'abort' || Math.max(failedUs, client.failedUs) >= sinceUs)
     case 'UNKNOWN_TOPIC_OR_PARTITION':
@@ -94,7 +96,8 @@ function mayFailAfter({ producer }: Client, { wasOnlyRefused, batch }: PendingSe
     if (reaction === 'split') return !wasOnlyRefused || batch!.sends.length === 1
     if (reaction !== 'bump-epoch') return isFailure(reaction)
     // A batch also fails with OUT_OF_ORDER_SEQUENCE_NUMBER if a later one was stored first.
-    return !wasOnlyRefused || isTransactional || !settings.idempotent || !batch!.needsNewEpoch
+    const bumpsEpoch = settings.idempotent && !isTransactional && settings.identity === undefined
+    return !wasOnlyRefused || !bumpsEpoch || !batch!.needsNewEpoch
   })
 }
 

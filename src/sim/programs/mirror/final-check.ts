@@ -9,6 +9,7 @@ import type { Machine, ProgramContext } from '../program.ts'
 import { ClusterContent } from './cluster-content.ts'
 import {
   CATCHES_UP,
+  ENDS_IN_ORDER,
   IN_ORDER,
   type Logs,
   NEVER_SKIPS,
@@ -17,6 +18,7 @@ import {
   repeated,
   skippedBackward,
   skippedForward,
+  staleProblem,
 } from './invariants.ts'
 import { ALIASES, GROUP, TOPICS } from './plan.ts'
 
@@ -34,6 +36,8 @@ const CAUGHT_UP_US = 200_000_000
 const POLL_MS = 1000
 
 export class MirrorCheck {
+  /** The partitions that have forgotten a producer. */
+  readonly expiries = new Set<string>()
   readonly #context: ProgramContext
   /** By the index of their source. */
   readonly #mirrors: readonly MirrorSettings[]
@@ -58,7 +62,12 @@ export class MirrorCheck {
       const pairs = this.#pairsOf(clusters)
       this.#checkLoops(clusters, pairs)
       const missing = failure?.message ?? pairs.map((pair) => this.#missingOf(pair)).find((text) => text !== undefined)
-      if ((missing !== undefined || pairs.some(isBeingCopiedAgain)) && context.nowUs() < deadlineUs) continue
+      // A mirror that copies records again may not have reached the last one yet, although an earlier incarnation has copied it.
+      if (
+        (missing !== undefined || pairs.some((pair) => staleProblem(pair) !== undefined)) &&
+        context.nowUs() < deadlineUs
+      )
+        continue
       if (missing !== undefined)
         throw new CheckFailed(CATCHES_UP, `${missing}, long after the last fault`, { kind: 'liveness' })
       for (const pair of pairs) this.#compare(pair)
@@ -117,6 +126,9 @@ export class MirrorCheck {
     const { source, target, name, copyName } = pair
     const disorder = orderProblem(pair)
     if (disorder !== undefined) throw new CheckFailed(IN_ORDER, `${copyName}: ${disorder}`, { partition: copyName })
+    const stale = staleProblem(pair)
+    if (stale !== undefined && !this.#context.isExcused('a retry that is stored twice', this.expiries.has(copyName)))
+      throw new CheckFailed(ENDS_IN_ORDER, `${copyName}: ${stale}`, { partition: copyName })
     if (new Set(pair.copy.map(({ value }) => value)).size < pair.copy.length)
       this.#context.covered('a mirror doubled records')
     const unprocessed = { ...pair, original: pair.original.filter(({ value }) => !this.#processed.has(value)) }
@@ -138,12 +150,6 @@ export class MirrorCheck {
       if (missed !== undefined) return skips(position, 'from its committed offset', missed.value)
     }
   }
-}
-
-/** A mirror that starts over may not have reached the last record yet, although an earlier incarnation has copied it. */
-function isBeingCopiedAgain({ original, copy }: Logs): boolean {
-  const values = new Set(original.map(({ value }) => value))
-  return copy.findLast(({ value }) => values.has(value))?.value !== original.at(-1)?.value
 }
 
 /** Checks that the group's position on the other cluster has reached this one. It must be exact if both logs are equal. */

@@ -7,6 +7,7 @@ import type { ConsumedRecord } from '../../../client/fetched-records.ts'
 import { decodeUtf8 } from '../../../protocol/utf8.ts'
 
 export const IN_ORDER = 'mirrored records keep their order'
+export const ENDS_IN_ORDER = 'the last copies are in order'
 export const CATCHES_UP = 'the mirror catches up'
 export const NEVER_SKIPS = 'translated offsets skip nothing'
 export const NO_LOOPS = 'mirrored records do not come back'
@@ -43,6 +44,18 @@ export function orderProblem({ original, copy }: Logs): string | undefined {
     if (due?.value !== value) return `offset ${offset} has ${value}; expected ${due?.value ?? 'nothing'}`
     if (due.rest !== rest) return `offset ${offset} has ${value} with "${rest}" in place of "${due.rest}"`
     seen.add(value)
+  }
+  return undefined
+}
+
+/** Checks that the last copy of each record follows that of the one before it. Compaction then leaves the newest value of any key. */
+export function staleProblem({ original, copy }: Logs): string | undefined {
+  const lastOffsets = new Map(copy.map(({ value, offset }) => [value, offset]))
+  for (const [index, { value }] of original.entries()) {
+    const older = original[index - 1]?.value
+    const offset = older === undefined ? -1 : (lastOffsets.get(older) ?? -1)
+    if (offset > (lastOffsets.get(value) ?? Infinity))
+      return `offset ${offset} repeats ${older} after the last copy of ${value}`
   }
   return undefined
 }

@@ -6,8 +6,10 @@ import { failureOf } from '../../../services/mirror/mirror-error.ts'
 import { type MirrorSettings, mirrorDefaults } from '../../../services/mirror/settings.ts'
 import { wrong } from '../../../world/problem.ts'
 import { actorProcesses } from '../actors.ts'
+import { notingExpiries } from '../one-producer-id.ts'
 import type { ClusterIndex, Machine, ProgramContext, Service } from '../program.ts'
 import { checkpointsFollowRecords } from './checkpoints-follow-records.ts'
+import { mirrorFencesPredecessors } from './fences-predecessors.ts'
 import { MirrorCheck } from './final-check.ts'
 import { ALIASES, GROUP, generateMirror, homeOf, operationKinds, settingChecks, TOPICS } from './plan.ts'
 import { Users } from './users.ts'
@@ -37,7 +39,7 @@ export const mirrorService: Service = {
     ]
     return {
       processes: processes.map((process) => ({ ...process, cluster: homeOf(process.name) })),
-      invariants: [checkpointsFollowRecords],
+      invariants: [checkpointsFollowRecords, notingExpiries(mirrorFencesPredecessors, check.expiries)],
       finalCheck: { name: 'mirror-judge', main: (machine) => check.run(machine) },
     }
   },

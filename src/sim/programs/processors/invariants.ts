@@ -1,7 +1,9 @@
 /** What processors guarantee, checked against the application's model and the final input log. */
 
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
+import { partitionName } from '../../../client/topic-partition.ts'
 import { decodeUtf8OrEmpty } from '../../../protocol/utf8.ts'
+import { groupBy } from '../../../world/maps.ts'
 import { CheckFailed } from '../check-failed.ts'
 import type { ProgramContext } from '../program.ts'
 import { type Application, INPUT, type LoggedEvent, originOf, sourceOf } from './applications.ts'
@@ -9,6 +11,7 @@ import { type Application, INPUT, type LoggedEvent, originOf, sourceOf } from '.
 export const TABLE_IS_FOLD = 'a table equals the fold of its log'
 export const OUTPUT_AT_LEAST_ONCE = 'output is produced at least once'
 export const OUTPUT_ONCE = 'output is committed exactly once'
+export const OUTPUT_IS_NEWEST = 'the last output of a key is its newest'
 export const OUTPUT_FOLLOWS = 'output follows from the input'
 
 /** A table as an instance held it after a restore or a checkpoint. */
@@ -67,6 +70,28 @@ export function checkOutput(context: ProgramContext, { model }: Application, evi
     throw new CheckFailed(OUTPUT_FOLLOWS, `the source headers do not identify the results of ${where.partition}`, where)
   }
   if (output.length > values.size) context.covered('processor repeated output')
+}
+
+/**
+ * Checks that no result of checkpointed input is followed by an older one for its key, unless it is repeated after that.
+ * `expiries` has the partitions that have forgotten a producer.
+ */
+export function checkLastOutput(
+  { isExcused }: Pick<ProgramContext, 'isExcused'>,
+  { partition, tables, output }: Omit<PartitionEvidence, 'input'>,
+  expiries: ReadonlySet<string>,
+): void {
+  const checkpointed = Math.max(0, ...tables.map(({ offset }) => offset))
+  const inputOffsetOf = (record: ConsumedRecord) => originOf(sourceOf(record)).offset
+  const keyed = output.filter((record) => record.key !== null && inputOffsetOf(record) < checkpointed)
+  for (const [key, records] of groupBy(keyed, (record) => decodeUtf8OrEmpty(record.key))) {
+    const last = records.at(-1)!
+    const newest = Math.max(...records.map(inputOffsetOf))
+    if (inputOffsetOf(last) === newest || isExcused('a retry that is stored twice', expiries.has(partitionName(last))))
+      continue
+    const message = `the last output for ${key}, at offset ${last.offset} of ${partitionName(last)}, is the result ${sourceOf(last)}, but input offset ${newest} has a newer one`
+    throw new CheckFailed(OUTPUT_IS_NEWEST, message, { partition: `${INPUT}-${partition}` })
+  }
 }
 
 /**

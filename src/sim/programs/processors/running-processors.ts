@@ -14,6 +14,7 @@ import { scramble } from '../../../world/scramble.ts'
 import type { AnyInvariant } from '../../invariants/invariant.ts'
 import { actorProcesses } from '../actors.ts'
 import { CheckFailed } from '../check-failed.ts'
+import { notingExpiries } from '../one-producer-id.ts'
 import type { Machine, ProgramContext, ProgramProcess, RunningProgram } from '../program.ts'
 import {
   APPLICATION_ID,
@@ -26,7 +27,15 @@ import {
   sourceOf,
 } from './applications.ts'
 import { checkpointsFollowOutput } from './checkpoints-follow-output.ts'
-import { checkOutput, checkOutputOnce, checkTables, type SeenTable, TABLE_IS_FOLD } from './invariants.ts'
+import { processorFencesPredecessors } from './fences-predecessors.ts'
+import {
+  checkLastOutput,
+  checkOutput,
+  checkOutputOnce,
+  checkTables,
+  type SeenTable,
+  TABLE_IS_FOLD,
+} from './invariants.ts'
 import { outputCommitsWithCheckpoint } from './output-commits-with-checkpoint.ts'
 
 export type ProcessorsSettings = {
@@ -56,12 +65,16 @@ export class RunningProcessors implements RunningProgram {
   readonly #context: ProgramContext
   readonly #settings: ProcessorsSettings
   readonly #tables: SeenTable[] = []
+  readonly #expiries = new Set<string>()
   #mismatches = 0
 
   constructor(context: ProgramContext) {
     this.#context = context
     this.#settings = context.planned.settings as ProcessorsSettings
-    this.invariants = [this.#settings.exactlyOnce === true ? outputCommitsWithCheckpoint : checkpointsFollowOutput]
+    this.invariants =
+      this.#settings.exactlyOnce === true
+        ? [outputCommitsWithCheckpoint]
+        : [checkpointsFollowOutput, notingExpiries(processorFencesPredecessors, this.#expiries)]
     const main = (machine: Machine) => this.#runProcessor(machine)
     this.processes = [
       ...context.planned.nodes.map((name) => ({ name, restart: 'always', main }) as const),
@@ -162,6 +175,7 @@ export class RunningProcessors implements RunningProgram {
       checkTables(application, evidence)
       checkOutput(this.#context, application, evidence)
       if (this.#settings.exactlyOnce === true) checkOutputOnce(partition, evidence.output)
+      else checkLastOutput(this.#context, evidence, this.#expiries)
     }
   }
 

@@ -116,6 +116,16 @@ test.each([
   await holds(b, expected)
 })
 
+test('a second mirror stops the first, and the copy ends with the newest records', async () => {
+  const [a, b] = await clusters()
+  const first = await start(a, b)
+  await start(a, b)
+  expect(await first.mirror.replaced).toMatchObject({ code: 'FENCED' })
+  await first.mirror.stop()
+  await put(a, 'abc')
+  await holds(b, 'abc')
+})
+
 test('an offset in records that were copied twice is not translated back to a later record', async () => {
   const [a, b] = await clusters()
   await put(a, 'abcd')

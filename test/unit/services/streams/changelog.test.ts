@@ -6,16 +6,13 @@ import { streamRules } from '../../../../src/services/streams/rules.ts'
 
 let cluster: Cluster
 beforeEach(async () => {
-  cluster = await startCluster({ topics: ['state'] })
+  cluster = await startCluster({ topics: ['state', 'out'] })
 })
 afterEach(() => cluster.close())
 
-function restore(): Promise<Changelog> {
+function restore(topic = 'state'): Promise<Changelog> {
   const client = cluster.client()
-  return Changelog.restore(
-    { client, producer: client.producer(), rules: streamRules },
-    { topic: 'state', partition: 0 },
-  )
+  return Changelog.restore({ client, producer: client.producer(), rules: streamRules }, { topic, partition: 0 })
 }
 const changes = (rows: Record<string, string | undefined>) => new Map(Object.entries(rows))
 const stateOf = ({ rows, inputOffset }: Changelog) => [
@@ -51,6 +48,48 @@ test.for([
   expect(stateOf(await restore())).toEqual([{ a: '5', c: '6' }, 6])
 })
 
+const result = (value: string, inputOffset: number) => ({
+  output: [{ topic: 'out', key: 'count', value }],
+  changes: changes({ count: value }),
+  inputOffset,
+})
+const outputs = async () => (await cluster.records('out')).map(({ value }) => Buffer.from(value!).toString())
+
+test.for([0, 1])(
+  "a zombie's output never follows that of a later owner, with %i owners in between",
+  async (between) => {
+    const zombie = await restore()
+    if (between > 0) await restore()
+    const owner = await restore()
+    for (const count of [1, 2]) await owner.write(result(`${count}`, count))
+    await expect(zombie.write(result('1', 1))).rejects.toMatchObject({ code: 'INVALID_PRODUCER_EPOCH' })
+    expect(await outputs()).toEqual(['1', '2'])
+  },
+)
+
+test('a checkpoint without a producer id is restored, and the owners after it are fenced', async () => {
+  await cluster.produce('state', [
+    { key: '["fence"]', value: '[]' },
+    { key: '["row",0,1,"count"]', value: '[1]' },
+    { key: '["checkpoint",0,1]', value: '[2,1]' },
+  ])
+  const zombie = await restore()
+  expect(stateOf(zombie)).toEqual([{ count: '1' }, 1])
+  await (await restore()).write(result('3', 3))
+  await expect(zombie.write(result('2', 2))).rejects.toMatchObject({ code: 'INVALID_PRODUCER_EPOCH' })
+})
+
+test('a copy of a changelog does not share its producer id', async () => {
+  const original = await restore()
+  await cluster.produce(
+    'copy',
+    (await cluster.records('state')).map(({ key, value }) => ({ key, value })),
+  )
+  await (await restore('copy')).write(result('1', 1))
+  await original.write(result('2', 2))
+  expect(await outputs()).toEqual(['1', '2'])
+})
+
 test('old versions, deletions and checkpoints get tombstones, also from later owners', async () => {
   let changelog = await restore()
   for (let offset = 1; offset <= 12; offset++) {
@@ -69,7 +108,7 @@ test('old versions, deletions and checkpoints get tombstones, also from later ow
 
 test('a missing row fails the restore', async () => {
   await (await restore()).commit(changes({ a: '1' }), 1)
-  await cluster.produce('state', [{ key: (await liveKeys())[1]!, value: null }])
+  await cluster.produce('state', [{ key: (await liveKeys()).find((key) => key.startsWith('["row"'))!, value: null }])
   await expect(restore()).rejects.toMatchObject({ code: 'CHECKSUM_MISMATCH' })
 })
 

@@ -10,6 +10,7 @@ import {
   repeated,
   skippedBackward,
   skippedForward,
+  staleProblem,
 } from '../../../../src/sim/programs/mirror/invariants.ts'
 import { batch, logName, orders } from '../invariants/judge.ts'
 
@@ -26,6 +27,12 @@ test.each(['a c b', 'a c', 'b c', 'a b c d'])('the copy "%s" of "a b c" is wrong
 
 test('a copy with another key, time or header is wrong', () => {
   expect(orderProblem({ original: log('a'), copy: [{ offset: 0, value: 'a', rest: '7' }] })).toMatch(/in place of/)
+})
+
+test('a repeated record must be followed by all later ones', () => {
+  expect(staleProblem(logs('a b c a b c'))).toBeUndefined()
+  expect(staleProblem(logs('a b c a b'))).toBe('offset 4 repeats b after the last copy of c')
+  expect(staleProblem(logs('a b a c'))).toBe('offset 2 repeats a after the last copy of b')
 })
 
 test('a translation must not skip a record that has no copy ahead of it', () => {
