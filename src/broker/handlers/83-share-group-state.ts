@@ -16,7 +16,14 @@ import { limitRepeats } from './repeats.ts'
 import { type Handler, handler } from './services.ts'
 import { errorFields } from './share-protocol.ts'
 
-const NO_STATE = { stateEpoch: 0, leaderEpoch: 0, startOffset: -1, deliveryCompleteCount: -1, stateBatches: [] }
+const NO_STATE = {
+  stateEpoch: 0,
+  leaderEpoch: 0,
+  startOffset: -1,
+  deliveryCompleteCount: -1,
+  stateBatches: [],
+  progressEpoch: -1,
+}
 const FAILED = { ...NO_STATE, startOffset: 0 }
 
 export const shareStateHandlers: readonly Handler[] = (Object.keys(shareStateApis) as ShareStateOperation[]).map(
@@ -73,7 +80,7 @@ function responseTo(topics: Decoded<typeof shareStateApis.delete.request>['topic
 
 /** Has the fields of all five responses. Each schema encodes its own. */
 function resultOf(partition: number, { error, message, state }: Outcome) {
-  const { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, stateBatches } =
+  const { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, stateBatches, progressEpoch } =
     error === errorCode.NONE ? (state ?? NO_STATE) : FAILED
   return {
     partition,
@@ -82,6 +89,7 @@ function resultOf(partition: number, { error, message, state }: Outcome) {
     startOffset,
     deliveryCompleteCount,
     stateBatches,
+    progressEpoch,
     ...errorFields(error, message),
   }
 }

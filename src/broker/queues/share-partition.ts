@@ -185,6 +185,7 @@ export class SharePartition {
       client,
       key: { groupId: this.group, topicId, partition: this.partition.index },
       leaderEpoch,
+      epochs: () => this.partition.log.epochs.entries,
       fenced: (outcome) => this.close(outcome),
       confirmed: () => {
         this.#stored.catchUp(this.#deliveries!.inFlight)

@@ -16,6 +16,7 @@ import {
   type ShareStateResult,
   STATE_BATCHES_MAX,
 } from '../coordinator/share-state-client.ts'
+import type { EpochEntry } from '../log/checkpoint-text.ts'
 import type { RecordState, StateRange } from '../observe/queue-events.ts'
 import type { InFlight } from './in-flight.ts'
 import { type Outcome, outcomeOf, SUCCESS } from './outcome.ts'
@@ -35,6 +36,8 @@ export interface StoredStateOptions {
   readonly client: StateClient
   readonly key: SharePartitionKey
   readonly leaderEpoch: number
+  /** The leader epochs of the log. The last may be above `leaderEpoch`, because an epoch can end without a change of the leader. */
+  readonly epochs: () => readonly EpochEntry[]
   /** Called if the state was altered or deleted, or has another leader. It must call `close`. */
   readonly fenced: (outcome: Outcome) => void
   /** Called when a check has confirmed the state. */
@@ -53,6 +56,9 @@ interface Change {
   readonly ranges: readonly StateRange[]
   readonly done: ((outcome: Outcome) => void) | undefined
 }
+
+/** A read names at most this many epochs. */
+const EPOCHS_MAX = 1000
 
 const STATE_IDS: Readonly<Record<RecordState, number>> = { available: 0, acquired: 1, acknowledged: 2, archived: 4 }
 /** By id. No lock survives loading, and 3 is a record on its way to Kafka's dead-letter queue. */
@@ -101,7 +107,8 @@ export class StoredState {
   /** Does not call `done` after `close`. */
   read(done: (state: LoadedState | Outcome) => void): void {
     assert(!this.#wasRead, 'a state is read once')
-    this.#call('read', { leaderEpoch: this.#options.leaderEpoch }, (error, result, sentUs) => {
+    const { leaderEpoch, epochs } = this.#options
+    this.#call('read', { leaderEpoch, epochStarts: epochs().slice(-EPOCHS_MAX) }, (error, result, sentUs) => {
       if (result === undefined) return done(failureOf(error))
       this.#confirm(sentUs)
       const { stateEpoch, startOffset, stateBatches } = result
@@ -168,7 +175,7 @@ export class StoredState {
   }
 
   #send(): void {
-    const { leaderEpoch } = this.#options
+    const { leaderEpoch, epochs } = this.#options
     assert(this.#sent === undefined && this.#queued.length > 0, 'one write at a time takes the queued changes')
     this.#sent = this.#queued.splice(0)
     const { startOffset, completeCount } = this.#sent.at(-1)!.progress
@@ -182,7 +189,15 @@ export class StoredState {
       }))
     // A gap in a compacted log can exceed the field's 32 bits.
     const deliveryCompleteCount = Math.min(completeCount, 0x7fff_ffff)
-    this.#sendFrom(0, { stateEpoch: this.#stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, stateBatches })
+    const progressEpoch = epochs().at(-1)?.epoch ?? leaderEpoch
+    this.#sendFrom(0, {
+      stateEpoch: this.#stateEpoch,
+      leaderEpoch,
+      startOffset,
+      deliveryCompleteCount,
+      stateBatches,
+      progressEpoch,
+    })
   }
 
   /** Sends the state batches from an index on, in as many requests as they need. */

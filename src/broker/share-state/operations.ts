@@ -16,7 +16,7 @@ import type { Caller } from './callers.ts'
 import type { ShareStateRules } from './rules.ts'
 import { areSame, combined } from './state-batches.ts'
 import { nextSnapshot, stateTombstone } from './state-records.ts'
-import { isDeleted, type Snapshot, type StoredState, type Update, updated } from './stored-state.ts'
+import { isDeleted, type Snapshot, type StoredState, truncated, type Update, updated } from './stored-state.ts'
 
 export interface Situation {
   readonly rules: ShareStateRules
@@ -25,6 +25,8 @@ export interface Situation {
   readonly stored: StoredState | undefined
   /** Whether the metadata has the partition. */
   readonly exists: boolean
+  /** The partition's leader epoch in the metadata. */
+  readonly leaderEpoch: number
   readonly updatesPerSnapshot: number
   readonly nowMs: number
 }
@@ -83,6 +85,7 @@ function initialize(at: Situation, asked: ShareStateFields<'initialize'>): Decis
     leaderEpoch: deletes ? 0 : (before?.leaderEpoch ?? 0),
     startOffset: startOffset < DELETED ? -1 : startOffset,
     deliveryCompleteCount: startOffset < 0 ? -1 : 0,
+    progressEpoch: startOffset < 0 ? -1 : Math.max(at.leaderEpoch, before?.progressEpoch ?? -1),
     createTimestamp: nowMs,
     writeTimestamp: nowMs,
     stateBatches: [],
@@ -90,12 +93,20 @@ function initialize(at: Situation, asked: ShareStateFields<'initialize'>): Decis
   return { error: errorCode.NONE, record: nextSnapshot(key, value, nowMs) }
 }
 
-function read(at: Situation, { leaderEpoch }: ShareStateFields<'read'>): Decision {
-  const { rules, stored } = at
+/** Fences earlier leaders. The same record removes the progress in records that the reader's log has lost. */
+function read(at: Situation, { leaderEpoch, epochStarts = [] }: ShareStateFields<'read'>): Decision {
+  const { rules, key, stored, nowMs } = at
   if (leaderEpoch < 0) return negative('leader epoch')
   if (stored === undefined || isDeleted(stored.value)) return uninitialized('Read')
   if (rules.isLeaderFenced(leaderEpoch, stored.value.leaderEpoch)) return { error: errorCode.FENCED_LEADER_EPOCH }
   if (!at.exists) return UNKNOWN
+  const { startOffset, stateBatches, progressEpoch } = stored.value
+  const endOffset = Math.max(rules.progressEnd(progressEpoch, epochStarts), 0)
+  if (startOffset > endOffset || (stateBatches.at(-1)?.lastOffset ?? -1) >= endOffset)
+    return {
+      error: errorCode.NONE,
+      record: nextSnapshot(key, truncated({ ...stored.value, leaderEpoch }, endOffset), nowMs),
+    }
   if (leaderEpoch === stored.value.leaderEpoch) return UNCHANGED
   return change(at, stored, { ...stored.value, leaderEpoch, stateBatches: [] })
 }
@@ -117,7 +128,10 @@ function write(at: Situation, fields: ShareStateFields<'write'>): Decision {
     value.startOffset === startOffset ? value.deliveryCompleteCount : -1,
   )
   const stateBatches = combined([], fields.stateBatches, startOffset, rules)
-  return change(at, stored, { ...value, startOffset, deliveryCompleteCount, stateBatches })
+  // A leader of Apache Kafka does not say to which epoch its progress belongs.
+  const { progressEpoch: written = -1 } = fields
+  const progressEpoch = written < 0 ? -1 : Math.max(written, value.progressEpoch)
+  return change(at, stored, { ...value, startOffset, deliveryCompleteCount, stateBatches, progressEpoch })
 }
 
 function change({ key, rules, updatesPerSnapshot, nowMs }: Situation, stored: StoredState, update: Update): Decision {

@@ -1,6 +1,9 @@
 /**
  * Finds out how far a share group is in a topic. It asks the share coordinators for the start offsets, and then the leaders for the
  * high watermarks. The lag is the number of offsets between the two that are not finished yet (KIP-1226).
+ *
+ * Progress from an earlier leader epoch counts only up to the end of that epoch. If the log has lost records, the stored state is
+ * truncated there when a leader next reads it.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -23,8 +26,23 @@ export interface Progress {
   lag: number
 }
 
-/** By partition: the progress to complete, and the start offset plus the finished records above it. */
-type Finished = Map<number, { readonly progress: Progress; readonly offsets: number }>
+/**
+ * By partition: the progress to complete, the start offset plus the finished records above it, and the leader epoch of the progress
+ * if that has ended.
+ */
+type Finished = Map<
+  number,
+  { readonly progress: Progress; readonly offsets: number; readonly pastEpoch: number | undefined }
+>
+
+/** Where a log or one of its epochs ends. */
+interface End {
+  readonly errorCode: number
+  readonly offset: number
+}
+
+const ENDLESS: End = { errorCode: errorCode.NONE, offset: Infinity }
+const UNANSWERED: End = { errorCode: errorCode.LEADER_NOT_AVAILABLE, offset: Infinity }
 
 export function noProgress(partitionIndex: number, error: number = errorCode.NONE): Progress {
   return { partitionIndex, errorCode: error, startOffset: -1, leaderEpoch: 0, lag: -1 }
@@ -52,14 +70,18 @@ export class ShareProgress {
     const byLeader = new Map<number, Finished>()
     const summarize = (progress: Progress, finished: () => void): void => {
       const partition = progress.partitionIndex
-      const leader = partitions[partition]?.leader
+      const { leader, leaderEpoch: currentEpoch = -1 } = partitions[partition] ?? {}
       if (leader === undefined) return finished()
       this.#states.call('summarize', { groupId, topicId, partition }, { leaderEpoch: 0 }, (error, summary) => {
-        const { startOffset = -1, leaderEpoch = 0, deliveryCompleteCount = -1 } = summary ?? {}
+        const { startOffset = -1, leaderEpoch = 0, deliveryCompleteCount = -1, progressEpoch = -1 } = summary ?? {}
         Object.assign(progress, { errorCode: error, startOffset: Math.max(startOffset, -1), leaderEpoch })
         if (startOffset >= 0 && deliveryCompleteCount >= 0) {
           const ofLeader: Finished = byLeader.get(leader) ?? new Map()
-          byLeader.set(leader, ofLeader.set(partition, { progress, offsets: startOffset + deliveryCompleteCount }))
+          const pastEpoch = progressEpoch >= 0 && progressEpoch < currentEpoch ? progressEpoch : undefined
+          byLeader.set(
+            leader,
+            ofLeader.set(partition, { progress, offsets: startOffset + deliveryCompleteCount, pastEpoch }),
+          )
         }
         finished()
       })
@@ -74,20 +96,59 @@ export class ShareProgress {
   }
 
   #addLag(leader: number, name: string, asked: Finished, done: () => void): void {
-    const partitions = Array.from(asked.keys(), (partitionIndex) => ({
-      partitionIndex,
-      timestamp: SPECIAL_TIMESTAMP.latest,
-    }))
     const timeoutMs = this.#settings.value('internal.request.timeout.ms')
-    const body = { replicaId: REPLICA_ID.consumer, topics: [{ name, partitions }], timeoutMs }
-    this.#channel.request(leader, apis.listOffsets, body, timeoutMs, (response) => {
-      const ends = new Map(response?.topics[0]?.partitions.map((end) => [end.partitionIndex, end]))
-      for (const [index, { progress, offsets }] of asked) {
-        const end = ends.get(index)
-        progress.errorCode = end?.errorCode ?? errorCode.LEADER_NOT_AVAILABLE
-        if (end?.errorCode === errorCode.NONE) progress.lag = end.offset - offsets
-      }
-      done()
-    })
+    const replicaId = REPLICA_ID.consumer
+    const ends = new Map<number, End>()
+    const epochEnds = new Map<number, End>()
+    const askEnds = (finished: () => void): void => {
+      const partitions = Array.from(asked.keys(), (partitionIndex) => ({
+        partitionIndex,
+        timestamp: SPECIAL_TIMESTAMP.latest,
+      }))
+      this.#channel.request(
+        leader,
+        apis.listOffsets,
+        { replicaId, topics: [{ name, partitions }], timeoutMs },
+        timeoutMs,
+        (response) => {
+          for (const end of response?.topics[0]?.partitions ?? []) ends.set(end.partitionIndex, end)
+          finished()
+        },
+      )
+    }
+    const askEpochEnds = (finished: () => void): void => {
+      const partitions = [...asked].flatMap(([partition, { pastEpoch: leaderEpoch }]) =>
+        leaderEpoch === undefined ? [] : { partition, leaderEpoch },
+      )
+      if (partitions.length === 0) return finished()
+      this.#channel.request(
+        leader,
+        apis.offsetForLeaderEpoch,
+        { replicaId, topics: [{ topic: name, partitions }] },
+        timeoutMs,
+        (response) => {
+          for (const end of response?.topics[0]?.partitions ?? [])
+            epochEnds.set(end.partition, {
+              errorCode: end.errorCode,
+              offset: end.endOffset < 0 ? Infinity : end.endOffset,
+            })
+          finished()
+        },
+      )
+    }
+    whenAll(
+      [askEnds, askEpochEnds],
+      (ask, finished) => ask(finished),
+      () => {
+        for (const [index, { progress, offsets, pastEpoch }] of asked) {
+          const end = ends.get(index) ?? UNANSWERED
+          const epochEnd = pastEpoch === undefined ? ENDLESS : (epochEnds.get(index) ?? UNANSWERED)
+          progress.errorCode = end.errorCode || epochEnd.errorCode
+          progress.startOffset = Math.min(progress.startOffset, epochEnd.offset)
+          if (progress.errorCode === errorCode.NONE) progress.lag = end.offset - Math.min(offsets, epochEnd.offset)
+        }
+        done()
+      },
+    )
   }
 }

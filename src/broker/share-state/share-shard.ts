@@ -66,12 +66,14 @@ export class ShareShard implements Shard {
   ): void {
     const { world, observer, settings, rules, image, counters } = this.#options
     const id = shareStateId(key)
+    const partition = image.topicById(key.topicId)?.partitions[key.partition]
     const situation = {
       rules,
       caller,
       key,
       stored: this.#states.get(id),
-      exists: image.topicById(key.topicId)?.partitions[key.partition] !== undefined,
+      exists: partition !== undefined,
+      leaderEpoch: partition?.leaderEpoch ?? -1,
       updatesPerSnapshot: settings.value('share.coordinator.snapshot.update.records.per.snapshot'),
       nowMs: world.clock.wallMs(),
     }

@@ -10,7 +10,7 @@ import { isDeleted, type Snapshot } from './stored-state.ts'
 
 /** The encoded size of a state batch, and an upper bound for the other fields of a snapshot. */
 const STATE_BATCH_BYTES = 20
-const FIELDS_BYTES = 52
+const FIELDS_BYTES = 59
 
 /** The snapshot that follows the one which `value` is based on. */
 export function nextSnapshot(key: SharePartitionKey, value: Snapshot, nowMs: number): ShareRecord {

@@ -7,7 +7,7 @@
 
 import type { ShareRecord } from '../../protocol/share-records/table.ts'
 import { DELETED, type SharePartitionKey } from '../coordinator/share-state-client.ts'
-import type { ShareStateRules } from './rules.ts'
+import { isFinal, type ShareStateRules } from './rules.ts'
 import { areSame, combined, type StateBatch } from './state-batches.ts'
 
 type ValueOf<Type> = NonNullable<Extract<ShareRecord, { type: Type }>['value']>
@@ -77,7 +77,25 @@ export function updated(before: Snapshot, update: Update, rules: ShareStateRules
     startOffset,
     leaderEpoch: Math.max(before.leaderEpoch, update.leaderEpoch),
     deliveryCompleteCount: update.deliveryCompleteCount,
+    progressEpoch: update.progressEpoch,
     stateBatches: combined(before.stateBatches, update.stateBatches, startOffset, rules),
+  }
+}
+
+/** The state without its progress from an offset on. It has a later creation time, so that it does not continue the stored one. */
+export function truncated(state: Snapshot, endOffset: number): Snapshot {
+  const stateBatches = state.stateBatches
+    .filter(({ firstOffset }) => firstOffset < endOffset)
+    .map((batch) => ({ ...batch, lastOffset: Math.min(batch.lastOffset, endOffset - 1) }))
+  const finished = stateBatches
+    .filter(isFinal)
+    .reduce((sum, { firstOffset, lastOffset }) => sum + lastOffset - firstOffset + 1, 0)
+  return {
+    ...state,
+    startOffset: Math.min(state.startOffset, endOffset),
+    deliveryCompleteCount: Math.min(finished, 0x7fff_ffff),
+    createTimestamp: state.createTimestamp + 1,
+    stateBatches,
   }
 }
 

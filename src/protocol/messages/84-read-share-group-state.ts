@@ -1,25 +1,28 @@
 /**
  * ReadShareGroupState (key 84): a leader loads the state of share partitions, and fences earlier leaders.
  *
- * Version 0, which is flexible (KIP-932).
+ * Version 0, which is flexible (KIP-932). samsa adds the tagged field `epochStarts`, which Apache Kafka ignores.
  */
 
 import { array, int8, int16, int32, int64, message, string, uuid } from '../schema.ts'
 
-/** The request of ReadShareGroupStateSummary has the same field. */
-export const topicsToRead = array(
-  {
-    topicId: uuid({ versions: '0+' }),
-    partitions: array(
-      {
-        partition: int32({ versions: '0+' }),
-        leaderEpoch: int32({ versions: '0+' }),
-      },
-      { versions: '0+' },
-    ),
-  },
-  { versions: '0+' },
-)
+/** Kafka numbers its tags from 0, so it will not use this one. */
+const ownTag = { versions: '0+', tagged: '0+', tag: 10_000 } as const
+
+/**
+ * A field of samsa's in the writes, summaries and records of a state: the leader epoch in which its progress was last stored, or −1
+ * if that is unknown. The progress covers no record of a later epoch.
+ */
+export const progressEpoch = int32({ default: -1, ...ownTag })
+
+/** The request of ReadShareGroupStateSummary has the same fields. */
+export const partitionToRead = {
+  partition: int32({ versions: '0+' }),
+  leaderEpoch: int32({ versions: '0+' }),
+}
+
+/** The last leader epochs of the reader's log, in ascending order. */
+const epochStarts = array({ epoch: int32({ versions: '0+' }), startOffset: int64({ versions: '0+' }) }, ownTag)
 
 /** Ranges of offsets with their delivery state, as they are read, written and stored. */
 export const stateBatches = array(
@@ -37,7 +40,10 @@ export const readShareGroupStateRequest = message(
   { name: 'ReadShareGroupStateRequest', apiKey: 84, versions: '0', flexible: '0+' },
   {
     groupId: string({ versions: '0+' }),
-    topics: topicsToRead,
+    topics: array(
+      { topicId: uuid({ versions: '0+' }), partitions: array({ ...partitionToRead, epochStarts }, { versions: '0+' }) },
+      { versions: '0+' },
+    ),
   },
 )
 

@@ -8,7 +8,7 @@
 
 import { array, int32, int64, message, string, uuid } from '../schema.ts'
 import { stateResults } from './83-initialize-share-group-state.ts'
-import { stateBatches } from './84-read-share-group-state.ts'
+import { progressEpoch, stateBatches } from './84-read-share-group-state.ts'
 
 /** The request's schema. */
 export const writeShareGroupStateRequest = message(
@@ -26,6 +26,7 @@ export const writeShareGroupStateRequest = message(
             startOffset: int64({ versions: '0+' }),
             deliveryCompleteCount: int32({ versions: '1+', default: -1, ignorable: true }),
             stateBatches,
+            progressEpoch,
           },
           { versions: '0+' },
         ),

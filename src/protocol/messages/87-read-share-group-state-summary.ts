@@ -7,14 +7,17 @@
  */
 
 import { array, int16, int32, int64, message, string, uuid } from '../schema.ts'
-import { topicsToRead } from './84-read-share-group-state.ts'
+import { partitionToRead, progressEpoch } from './84-read-share-group-state.ts'
 
 /** The request's schema. */
 export const readShareGroupStateSummaryRequest = message(
   { name: 'ReadShareGroupStateSummaryRequest', apiKey: 87, versions: '0-1', flexible: '0+' },
   {
     groupId: string({ versions: '0+' }),
-    topics: topicsToRead,
+    topics: array(
+      { topicId: uuid({ versions: '0+' }), partitions: array(partitionToRead, { versions: '0+' }) },
+      { versions: '0+' },
+    ),
   },
 )
 
@@ -34,6 +37,7 @@ export const readShareGroupStateSummaryResponse = message(
             leaderEpoch: int32({ versions: '0+' }),
             startOffset: int64({ versions: '0+' }),
             deliveryCompleteCount: int32({ versions: '1+', default: -1, ignorable: true }),
+            progressEpoch,
           },
           { versions: '0+' },
         ),

@@ -4,7 +4,7 @@
  * The value has version 0 only.
  */
 
-import { stateBatches } from '../messages/84-read-share-group-state.ts'
+import { progressEpoch, stateBatches } from '../messages/84-read-share-group-state.ts'
 import { int32, int64, message, string, uuid } from '../schema.ts'
 
 /** The key's schema. */
@@ -29,5 +29,6 @@ export const shareSnapshotValue = message(
     createTimestamp: int64({ versions: '0+' }),
     writeTimestamp: int64({ versions: '0+' }),
     stateBatches,
+    progressEpoch,
   },
 )

@@ -4,7 +4,7 @@
  * The value has version 0 only.
  */
 
-import { stateBatches } from '../messages/84-read-share-group-state.ts'
+import { progressEpoch, stateBatches } from '../messages/84-read-share-group-state.ts'
 import { int32, int64, message, string, uuid } from '../schema.ts'
 
 /** The key's schema. */
@@ -26,5 +26,6 @@ export const shareUpdateValue = message(
     startOffset: int64({ versions: '0+' }),
     deliveryCompleteCount: int32({ versions: '0+', tagged: '0+', tag: 0, default: -1 }),
     stateBatches,
+    progressEpoch,
   },
 )

@@ -51,7 +51,6 @@ export const excuses = [
   'a record that a share group skips',
   'a share state that no group asks for',
   'pruned share state',
-  'a share group beyond the log end',
   'a quorum leader that has stopped acting',
   'a refusal in a dynamic quorum',
 ] as const

@@ -123,6 +123,7 @@ import { neededSnapshotPruned } from './kip-932-needed-snapshot-pruned.ts'
 import { onlyTheStartRestored } from './kip-932-only-the-start-restored.ts'
 import { poisonReturnsForever } from './kip-932-poison-returns-forever.ts'
 import { previousEpochFenced } from './kip-932-previous-epoch-fenced.ts'
+import { progressOutlivesItsRecords } from './kip-932-progress-outlives-its-records.ts'
 import { readyPartitionUnassigned } from './kip-932-ready-partition-unassigned.ts'
 import { resetWithMembers } from './kip-932-reset-with-members.ts'
 import { startPassesALock } from './kip-932-start-passes-a-lock.ts'
@@ -333,6 +334,7 @@ export const mutants: readonly Mutant[] = [
   newGroupReusesStateEpoch,
   oldLeaderWritesNewState,
   shareStateInOneRecord,
+  progressOutlivesItsRecords,
   poisonReturnsForever,
   abortedRecordDelivered,
   firstWriteWins,

@@ -1,9 +1,8 @@
 /** Which findings in a history damage excuses, and how many findings each of the other excuses has prevented. */
 
 import { type Anomaly, anomalies, type Finding } from '../../workloads/checker/anomalies.ts'
-import { type Release, releasedBy } from '../../workloads/checker/releases.ts'
+import type { Release } from '../../workloads/checker/releases.ts'
 import type { Operation } from '../../workloads/history/operation.ts'
-import type { MayBeAhead } from '../../workloads/job-queue/administration.ts'
 import type { Excuses } from '../../workloads/judge-history.ts'
 import type { OracleFinding } from '../../workloads/oracles/oracle-anomalies.ts'
 import type { Excuse, IsExcused } from '../model/excuses.ts'
@@ -49,13 +48,6 @@ export function mayBeOfDamage(finding: Finding | OracleFinding, history: Damaged
 
 function isOfOnePartition(finding: Finding | OracleFinding): finding is Finding {
   return finding.anomaly in anomalies && finding.anomaly !== 'torn-transaction'
-}
-
-/** Whether a power loss has cut this partition after it had reached the start offset of a share group. */
-export function wasLostUpTo({ releases = [] }: Excuses, at: Parameters<MayBeAhead>[0]): boolean {
-  return releasedBy(releases, 'power-loss').some(
-    ({ key, topicId, endOffset }) => key === at.key && topicId === at.topicId && at.startOffset <= endOffset,
-  )
 }
 
 const reasonsOf: readonly (readonly [Excuse, ...Release['reason'][]])[] = [

@@ -5,7 +5,6 @@ import { cleanUp, isForJanitor, janitorKinds } from '../../workloads/cleanup/jan
 import { cleanupOf } from '../../workloads/cleanup/topic-cleanup.ts'
 import { History } from '../../workloads/history/history.ts'
 import { inspect, REQUEST_KIND } from '../../workloads/inspector/inspector.ts'
-import type { MayBeAhead } from '../../workloads/job-queue/administration.ts'
 import { type Excuses, judgeHistory } from '../../workloads/judge-history.ts'
 import { drainReaders } from '../../workloads/readers/drain-readers.ts'
 import { isOfReader, READER_KIND, read, readersIdleMs } from '../../workloads/readers/readers.ts'
@@ -13,7 +12,7 @@ import type { ActorSession, PlannedOperation, Workload } from '../../workloads/w
 import { nodesIn } from '../plan/topology.ts'
 import { actorOf, actorProcesses, actorsOf, concurrencyOf } from './actors.ts'
 import { CheckFailed } from './check-failed.ts'
-import { countExcuses, mayBeOfDamage, wasLostUpTo } from './history-excuses.ts'
+import { countExcuses, mayBeOfDamage } from './history-excuses.ts'
 import type { Machine, Program, ProgramContext, RunningProgram } from './program.ts'
 import { workloadOperationsProblem } from './workload-operations.ts'
 
@@ -52,8 +51,6 @@ function startWorkload(workload: Workload, context: ProgramContext): RunningProg
   }
   // If a workload writes no records, faults may remove the only replica of a partition or of a coordinator.
   const drainsReaders = workload.writesRecords && planned.operations.some(isOfReader)
-  const mayBeAhead: MayBeAhead = (at) =>
-    context.isExcused('a share group beyond the log end', wasLostUpTo(context.excuses(), at))
   let isComplete = false
   const readAll = (machine: Machine): Promise<void> => {
     const session = openSession(machine, actors.length + 1)
@@ -66,7 +63,7 @@ function startWorkload(workload: Workload, context: ProgramContext): RunningProg
       () => undefined,
     )
     if (!drainsReaders) return finalRead
-    return Promise.all([finalRead, drainReaders(session, planned.operations, mayBeAhead)]).then(() => undefined)
+    return Promise.all([finalRead, drainReaders(session, planned.operations)]).then(() => undefined)
   }
   const actOf = (first: PlannedOperation): Workload['act'] => {
     if (first.kind === REQUEST_KIND) return inspect

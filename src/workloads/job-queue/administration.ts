@@ -5,31 +5,17 @@ import { COORDINATOR_KEY_TYPE } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { Encodable, Message } from '../../protocol/schema.ts'
 import { ZERO_UUID } from '../../protocol/uuid.ts'
-import { keyOf } from '../actor/actor.ts'
 import { Requester } from '../actor/requester.ts'
-import type { Key } from '../history/operation.ts'
 import type { ActorSession } from '../workload.ts'
 
 const TIMEOUT_MS = 5000
 
-/** Whether a group may be beyond the end of a partition, because the partition was allowed to lose records. */
-export type MayBeAhead = (at: { readonly key: Key; readonly topicId: string; readonly startOffset: number }) => boolean
-
 /** The number of unfinished offsets in each partition that the group has, or −1 if it is unknown. Undefined if the request fails. */
-export async function describeLags(
-  session: ActorSession,
-  groupId: string,
-  mayBeAhead?: MayBeAhead,
-): Promise<readonly number[] | undefined> {
+export async function describeLags(session: ActorSession, groupId: string): Promise<readonly number[] | undefined> {
   const response = await ask(session, groupId, apis.describeShareGroupOffsets, { groups: [{ groupId, topics: null }] })
   const group = response?.groups[0]
   if (group?.errorCode !== errorCode.NONE) return undefined
-  return group.topics.flatMap(({ topicName: topic, topicId, partitions }) =>
-    partitions.map(({ partitionIndex: partition, startOffset, lag, errorCode: code }) => {
-      const isAhead = code === errorCode.NONE && startOffset >= 0 && lag < 0
-      return isAhead && mayBeAhead?.({ key: keyOf({ topic, partition }), topicId, startOffset }) ? 0 : lag
-    }),
-  )
+  return group.topics.flatMap(({ partitions }) => partitions.map(({ lag }) => lag))
 }
 
 /** Looks up the group's coordinator and a share coordinator, which creates both internal topics. Members never ask for the latter. */

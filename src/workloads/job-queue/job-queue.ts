@@ -13,7 +13,7 @@ import { positionsLost } from '../oracles/positions-lost.ts'
 import { TransactionalActor, transactionalWorkload } from '../transactions/transactional-actor.ts'
 import type { ActorSession, PlannedOperation, Workload } from '../workload.ts'
 import { WorkloadStuck } from '../workload-errors.ts'
-import { deleteGroup, describeLags, findCoordinators, forget, type MayBeAhead, rewind } from './administration.ts'
+import { deleteGroup, describeLags, findCoordinators, forget, rewind } from './administration.ts'
 import { FormerMember } from './former-member.ts'
 import { groupOf, shareGroups } from './groups.ts'
 import { planJobQueue } from './plan.ts'
@@ -99,18 +99,13 @@ export const jobQueue: Workload = {
 }
 
 /** Works until the group has no lag, and has offsets in at least `partitionsMin` partitions. @throws {WorkloadStuck} */
-export async function drain(
-  session: ActorSession,
-  group: string,
-  partitionsMin = 0,
-  mayBeAhead?: MayBeAhead,
-): Promise<void> {
+export async function drain(session: ActorSession, group: string, partitionsMin = 0): Promise<void> {
   const { world, topics } = session
   const worker = new Worker(session, group)
   let lowest = Infinity
   let progressUs = world.clock.monotonicUs()
   for (;;) {
-    const lags = await describeLags(session, group, mayBeAhead)
+    const lags = await describeLags(session, group)
     if (lags?.every((lag) => lag === 0) && lags.length >= partitionsMin) return worker.leave()
     const total = lags?.reduce((sum, lag) => sum + (lag < 0 ? Infinity : lag), 0) ?? Infinity
     if (total < lowest) {

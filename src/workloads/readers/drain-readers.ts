@@ -3,7 +3,6 @@
 import { OFFSETS_TOPIC } from '../../protocol/constants.ts'
 import { sleep } from '../../world/sleep.ts'
 import { partitionsOf } from '../choices/topic-choices.ts'
-import type { MayBeAhead } from '../job-queue/administration.ts'
 import { groupOf } from '../job-queue/groups.ts'
 import { drain } from '../job-queue/job-queue.ts'
 import { workOff } from '../order-processing/order-processing.ts'
@@ -15,18 +14,14 @@ const LIST_ATTEMPTS = 5
 const RETRY_MS = 200
 
 /** `operations` are all those of the plan. @throws {WorkloadStuck} if a group stops making progress */
-export async function drainReaders(
-  session: ActorSession,
-  operations: readonly PlannedOperation[],
-  mayBeAhead: MayBeAhead,
-): Promise<void> {
+export async function drainReaders(session: ActorSession, operations: readonly PlannedOperation[]): Promise<void> {
   const readers = operations.filter(isOfReader)
   const byGroup = new Map(readers.map((each) => [each.member?.group ?? groupOf(each.actor), each]))
   const names = topicsOf(session, readers).map(({ name }) => name)
   const isLimited = operations.some(({ settings }) => settings?.['message.max.bytes'] !== undefined)
   if (isLimited && byGroup.size > 0) await makeRoomForGroups(session, [...byGroup.keys()][0]!)
   const finish = ({ actor, member }: PlannedOperation, own: ActorSession): Promise<unknown> => {
-    if (member === undefined) return drain(own, groupOf(actor), partitionsOf(own.topics).length, mayBeAhead)
+    if (member === undefined) return drain(own, groupOf(actor), partitionsOf(own.topics).length)
     const { instance: _, workMs: __, pattern: ___, ...profile } = member
     return workOff(own, profile)
   }

@@ -3,12 +3,14 @@
  *
  * Only what can be seen in the versions that ours has is compared: ranges are cut to them, and to those of the structure
  * around. So a field that only an unstable version has must be absent, and `0+` equals `3+` where versions begin at 3.
- * Not compared: descriptions, entity types, names of structures.
+ * Not compared: descriptions, entity types, names of structures, and samsa's own tagged fields, which Kafka skips.
  */
 
 import type { Field, Fields, VersionRange } from '../../../src/protocol/field.ts'
 import { ANY_LATER, type Message, UNBOUNDED, type Versions, versionRange } from '../../../src/protocol/schema.ts'
 import { ZERO_UUID } from '../../../src/protocol/uuid.ts'
+
+const OWN_TAG_MIN = 10_000
 
 /** A field as Kafka defines it. */
 export interface OfficialField {
@@ -68,7 +70,7 @@ export function compareSchema(
     const visible = theirs.filter(({ versions: text }) => cut(rangeOf(text), scope) !== undefined)
     expect(
       `${path}: the order of fields`,
-      Object.keys(mine),
+      Object.keys(mine).filter((name) => (mine[name]!.tag ?? 0) < OWN_TAG_MIN),
       visible.map(({ name }) => camelCase(name)),
     )
     for (const field of visible) {

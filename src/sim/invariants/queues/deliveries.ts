@@ -143,6 +143,20 @@ function problemOfSkip(loaded: LoadedQueue, offset: number, { queues, isExcused 
   return 'is skipped, although it is in the log'
 }
 
+export const progressCoversNoLaterRecords = guarantee('S62 share progress covers no later records', {
+  statement:
+    'If a partition loses records, its share groups lose their progress in them, and get the new records at those offsets.',
+  source: 'KIP-932; KIP-320',
+  SharePartitionLoaded(_, fact, { queues }) {
+    const queue = queues.queueIn(fact)
+    if (queue.lostFrom === Infinity || queue.hasForeignProgress) return undefined
+    const offset = Math.max(queue.lostFrom, queue.log?.replicaAt(fact.node)?.startOffset ?? 0)
+    const endOffset = Math.max(fact.startOffset, ...fact.ranges.map(({ lastOffset }) => lastOffset + 1))
+    const problem = `the loaded progress reaches offset ${endOffset}, but the records from ${queue.lostFrom} on were lost after it was stored`
+    return inQueue(queue, endOffset > offset && problem)
+  },
+})
+
 export const deliveryCounts = guarantee('S62 deliveries are counted', {
   statement:
     'Each delivery raises the count of a record by one. A record that fails at the delivery limit is archived, and before that it ' +

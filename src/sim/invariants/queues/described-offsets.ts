@@ -9,7 +9,7 @@ import type { FactOf } from '../../model/facts.ts'
 import { distinct } from '../../model/groups/catalog.ts'
 import type { Model } from '../../model/model.ts'
 import type { PartitionLog } from '../../model/nodes/node.ts'
-import type { Queue } from '../../model/queues/queue.ts'
+import type { Queue, StateResult } from '../../model/queues/queue.ts'
 import { type Finding, findProblem } from '../findings.ts'
 import type { Outcome } from '../invariant.ts'
 
@@ -97,16 +97,18 @@ function problemOfPartition(
   const isCalm = hasKeptLeader && isLeaderNear && model.queues.coordinators.reachableSinceUs(node, queue) <= atUs
   if (shown.errorCode !== errorCode.NONE) return isCalm && `has ${errorName(shown.errorCode)} without a cause`
   const summaries = queue.successesSince(atUs, 'summarize').map(({ result }) => result)
-  const matching = summaries.filter(
-    (one) => Math.max(one.startOffset, -1) === shown.startOffset && one.leaderEpoch === shown.leaderEpoch,
-  )
+  const isShown = ({ startOffset, progressEpoch }: StateResult): boolean =>
+    Math.min(Math.max(startOffset, -1), epochEnd(log, progressEpoch)) <= shown.startOffset &&
+    shown.startOffset <= Math.max(startOffset, -1)
+  const matching = summaries.filter((one) => isShown(one) && one.leaderEpoch === shown.leaderEpoch)
   if (matching.length === 0)
     return `has the start offset ${shown.startOffset} in leader epoch ${shown.leaderEpoch}, which is not stored`
   const least = hasKeptLeader && log.cutUs < atUs ? (ends.get(log) ?? 0) : 0
   const most = log.cutUs < atUs ? log.endOffset : Infinity
-  const fits = ({ startOffset, deliveryCompleteCount: count }: (typeof matching)[number]): boolean => {
-    const endOffset = shown.lag + startOffset + count
-    return startOffset < 0 || count < 0 ? shown.lag === -1 : least <= endOffset && endOffset <= most
+  const fits = ({ startOffset, deliveryCompleteCount: count, progressEpoch }: StateResult): boolean => {
+    if (startOffset < 0 || count < 0) return shown.lag === -1
+    const finished = startOffset + count
+    return least <= shown.lag + finished && shown.lag + Math.min(finished, epochEnd(log, progressEpoch)) <= most
   }
   const { startOffset, deliveryCompleteCount } = matching.at(-1)!
   const stored = `the start offset ${startOffset} and ${deliveryCompleteCount} finished records above it`
@@ -115,6 +117,12 @@ function problemOfPartition(
     !matching.some(fits) &&
     `has the lag ${shown.lag}, but the log ends at ${log.endOffset}, with ${stored}`
   )
+}
+
+/** The lowest offset at which the progress of this leader epoch may be cut off, because the epoch has ended. */
+function epochEnd(log: PartitionLog, epoch = -1): number {
+  if (epoch < 0 || epoch >= (log.partition?.leaderEpoch ?? 0)) return Infinity
+  return (log.batchesFrom(0).findLast(({ header }) => header.leaderEpoch <= epoch)?.header.lastOffset ?? -1) + 1
 }
 
 function servedEnd({ replicas }: PartitionLog): number {

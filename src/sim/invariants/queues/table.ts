@@ -1,6 +1,13 @@
 /** The invariants of this folder. Each export watches every cluster. */
 
-export { acceptsAreFinal, committedDeliveries, deliveryCounts, exclusiveLocks, nothingIsSkipped } from './deliveries.ts'
+export {
+  acceptsAreFinal,
+  committedDeliveries,
+  deliveryCounts,
+  exclusiveLocks,
+  nothingIsSkipped,
+  progressCoversNoLaterRecords,
+} from './deliveries.ts'
 export { fetchesAcquireWhatIsNext } from './fetches.ts'
 export { leadersKeepTheStoredState } from './loading.ts'
 export { locksEnd, shareFetchesEndInTime } from './progress.ts'

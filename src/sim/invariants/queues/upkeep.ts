@@ -19,13 +19,17 @@ export const statesAreCleanedUp = innerCheck('L7 share states are cleaned up', {
     'deleted topics.',
   source: 'KIP-932',
   initial: (): Due => new WeakMap(),
-  ShareStateWritten(_, { term, call: { queue, operation, records, before }, stored }) {
+  ShareStateWritten(_, { term, call: { queue, operation, records, before, after }, stored }) {
     const [first] = records
     if (first === undefined) return undefined
     if (operation !== 'initialize' && describeState(before) === describeState(stored))
       return inQueue(queue, 'a record that changes nothing is written', term.replica.name)
     const updates = term.updates.get(queue.id)
     if (updates === undefined || (operation !== 'read' && operation !== 'write')) return true
+    // An update cannot remove progress.
+    const isTruncation =
+      operation === 'read' && describeState(after) !== describeState({ ...before!, leaderEpoch: after!.leaderEpoch })
+    if (isTruncation) return true
     const updatesMax = term.node.setting('share.coordinator.snapshot.update.records.per.snapshot')
     const isWrong = (first.record.type === 'ShareSnapshot') !== updates >= updatesMax
     return inQueue(

@@ -73,6 +73,10 @@ export class Queue {
   readonly finished = new Map<number, Finish>()
   /** What each DeleteShareGroupState of a client, and each power loss at the only replica, has left of the stored state. */
   readonly losses: { atUs: number; before: ShareState | undefined; kept: ShareState | undefined }[] = []
+  /** The offset from which its partition has lost records since the progress was last changed, or Infinity. */
+  lostFrom = Infinity
+  /** Whether a client has written its state. Such a write does not say to which leader epoch it belongs. */
+  hasForeignProgress = false
   /** When a client last sent DeleteShareGroupState for it, which leaves no epoch, or −1. */
   erasedUs = -1
   readonly #model: Needs

@@ -89,11 +89,14 @@ export class Queues {
       BrokerStarting: end,
       GroupWritten: (fact) => applyIntents(fact, (group, key) => this.queueAt(group, key)),
       ShareStateCallStarted: ({ call: { operation, isFromBroker, queue, before } }) => {
+        if (operation === 'write' || operation === 'initialize') queue.lostFrom = Infinity
+        queue.hasForeignProgress ||= operation === 'write' && !isFromBroker
         if (operation !== 'delete' || isFromBroker) return
         queue.erasedUs = model.nowUs
         queue.losses.push({ atUs: model.nowUs, before, kept: undefined })
       },
-      CommittedBatchesLost: (fact) => isShareStatePartition(fact.log.name) && this.#lose(fact),
+      CommittedBatchesLost: (fact) =>
+        isShareStatePartition(fact.log.name) ? this.#lose(fact) : this.#loseRecords(fact),
       ShareStateCallAnswered: (fact) => this.#hear(fact),
       RequestStarted: (fact) => this.#start(fact),
       RequestAnswered: (fact) => this.#answer(fact),
@@ -124,6 +127,15 @@ export class Queues {
     const kept = statesIn(all.slice(0, all.length - lost.length))
     for (const [id, key] of new Map(lost.map(({ id, record }) => [id, record.key])))
       this.queueOf(key).losses.push({ atUs: this.#model.nowUs, before: before.get(id), kept: kept.get(id) })
+  }
+
+  /** Later records at these offsets are not the ones that the groups have finished. */
+  #loseRecords({ log, batches: [first] }: FactOf<'CommittedBatchesLost'>): void {
+    for (const queue of this.all) {
+      if (queue.log !== log || first === undefined) continue
+      queue.lostFrom = Math.min(queue.lostFrom, first.header.baseOffset)
+      for (const offset of queue.finished.keys()) if (offset >= queue.lostFrom) queue.finished.delete(offset)
+    }
   }
 
   #start(fact: FactOf<'RequestStarted'>): void {

@@ -31,6 +31,8 @@ export interface ShareState {
   readonly deliveryCompleteCount: number
   /** By offset. */
   readonly deliveries: ReadonlyMap<number, Delivery>
+  /** The leader epoch in which its progress was stored, if it was read from records; −1 if they do not say. */
+  readonly progressEpoch?: number
   /** The wall times of its creation and of its latest snapshot, if it was read from records. */
   readonly createdMs?: number
   readonly writtenMs?: number
@@ -40,6 +42,7 @@ export interface ShareState {
 export interface StateFields extends Omit<ShareState, 'deliveries'> {
   readonly partition: number
   readonly stateBatches: readonly StateBatch[]
+  readonly epochStarts?: readonly { readonly epoch: number; readonly startOffset: number }[]
 }
 
 /** Far more than any simulated log has. It keeps a wrong range from stalling the run. */
@@ -61,19 +64,19 @@ export function isLive(state: Pick<ShareState, 'startOffset'> | undefined): bool
 /** A snapshot can be written in parts, so it adds to the state that it continues. */
 export function withStateRecord(before: ShareState | undefined, { type, value }: ShareRecord): ShareState | undefined {
   if (value === null) return type === 'ShareSnapshot' && isLive(before) ? undefined : before
-  const { deliveryCompleteCount, stateBatches } = value
+  const { deliveryCompleteCount, stateBatches, progressEpoch } = value
   if (type === 'ShareUpdate') {
     if (before === undefined) return undefined
     const startOffset = value.startOffset === -1 ? before.startOffset : value.startOffset
     const leaderEpoch = Math.max(before.leaderEpoch, value.leaderEpoch)
-    return withBatches({ ...before, startOffset, leaderEpoch, deliveryCompleteCount }, stateBatches)
+    return withBatches({ ...before, startOffset, leaderEpoch, deliveryCompleteCount, progressEpoch }, stateBatches)
   }
   const { stateEpoch, leaderEpoch, startOffset, createTimestamp: createdMs, writeTimestamp: writtenMs } = value
   const continues =
     stateEpoch === before?.stateEpoch && createdMs === before.createdMs && startOffset >= before.startOffset
   const deliveries = continues ? before.deliveries : new Map()
   return withBatches(
-    { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, deliveries, createdMs, writtenMs },
+    { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, deliveries, progressEpoch, createdMs, writtenMs },
     stateBatches,
   )
 }
@@ -155,11 +158,27 @@ export function stateAfter(operation: ShareStateOperation, asked: StateFields, s
   if (operation === 'summarize') return state
   if (operation === 'delete') return isLive(state) ? undefined : state
   if (operation === 'initialize') return initialized(asked, state)
-  if (operation === 'read') return { ...state!, leaderEpoch: asked.leaderEpoch }
+  if (operation === 'read') return withoutLostProgress({ ...state!, leaderEpoch: asked.leaderEpoch }, asked)
   const startOffset = Math.max(state!.startOffset, asked.startOffset)
   // A count is valid only with the start offset that it was counted from.
   const counts = [state!, asked].map((one) => (one.startOffset === startOffset ? one.deliveryCompleteCount : -1))
   return withBatches({ ...state!, startOffset, deliveryCompleteCount: Math.max(...counts) }, asked.stateBatches)
+}
+
+/** A read removes the progress in records of a later epoch than the one in which it was stored. */
+function withoutLostProgress(state: ShareState, { epochStarts = [] }: StateFields): ShareState {
+  const { progressEpoch = -1 } = state
+  const later = epochStarts.filter(({ epoch }) => progressEpoch >= 0 && epoch > progressEpoch)
+  const endOffset = Math.max(0, later[0]?.startOffset ?? Infinity)
+  const deliveries = new Map([...state.deliveries].filter(([offset]) => offset < endOffset))
+  if (state.startOffset <= endOffset && deliveries.size === state.deliveries.size) return state
+  const finished = [...deliveries.values()].filter(({ deliveryState }) => deliveryState >= deliveryStates.acknowledged)
+  return {
+    ...state,
+    startOffset: Math.min(state.startOffset, endOffset),
+    deliveryCompleteCount: finished.length,
+    deliveries,
+  }
 }
 
 function initialized(asked: StateFields, state: ShareState | undefined): ShareState {

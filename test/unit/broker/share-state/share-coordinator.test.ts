@@ -112,7 +112,7 @@ it('a state that is larger than a batch is stored, snapshotted and pruned', asyn
 it('a snapshot whose last parts are lost neither erases the state nor replaces the previous snapshot', () => {
   const key = { groupId: 'g', topicId: ZERO_UUID, partition: 0 }
   const epochs = { version: 0, snapshotEpoch: 0, stateEpoch: 1, leaderEpoch: 0 }
-  const times = { createTimestamp: 1, writeTimestamp: 1 }
+  const times = { progressEpoch: 0, createTimestamp: 1, writeTimestamp: 1 }
   const value = { ...epochs, ...times, startOffset: 0, deliveryCompleteCount: 40, stateBatches: everyOther(40) }
   const parts = encodeInParts(nextSnapshot(key, value, 2), 400, shareStateRules)
   let state: StoredState | undefined

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Excuse } from '../../../../src/sim/model/excuses.ts'
-import { countExcuses, mayBeOfDamage, wasLostUpTo } from '../../../../src/sim/programs/history-excuses.ts'
+import { countExcuses, mayBeOfDamage } from '../../../../src/sim/programs/history-excuses.ts'
 import type { Finding } from '../../../../src/workloads/checker/anomalies.ts'
 import type { Operation } from '../../../../src/workloads/history/operation.ts'
 
@@ -62,13 +62,4 @@ test('damage to a coordinator excuses a record that is stored twice only if ther
     true,
     false,
   ])
-})
-
-test.each([
-  ['up to the end that it had', {}, true],
-  ['no further', { startOffset: 10 }, false],
-  ['not in a later topic with its name', { topicId: 'later' }, false],
-])('a share group may be beyond the end of a log that lost power: %s', (_, at, expected) => {
-  const releases = [{ reason: 'power-loss', key, topicId: 'first', fromOffset: 5, endOffset: 9, atTimeUs: 0 }] as const
-  expect(wasLostUpTo({ releases }, { key, topicId: 'first', startOffset: 9, ...at })).toBe(expected)
 })
