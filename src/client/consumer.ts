@@ -26,8 +26,8 @@ export interface Assignment {
   readonly partition: number
   readonly from: StartingPoint
   /**
-   * The leader epoch of the record before that offset, if known. A leader of an earlier epoch cannot then declare it
-   * out of range.
+   * The leader epoch of the record before that offset, if known. The first fetch then detects a truncation below it, and a
+   * leader of an earlier epoch cannot declare it out of range (KIP-320).
    */
   readonly leaderEpoch?: number
 }
@@ -72,7 +72,7 @@ export class Consumer {
       partition.isAssigned = false
       this.#services.metadata.release(partition.topic, untilUs)
     }
-    this.#partitions = assignments.map((each) => this.#partitionOf(each))
+    this.#partitions = assignments.map((each) => assignedPartition(each))
     this.#byName = new Map(this.#partitions.map((each) => [`${each.topic}/${each.partition}`, each]))
     this.#paused = new Set(assignments.map(partitionName).filter((name) => this.#paused.has(name)))
     for (const { topic } of assignments) this.#services.metadata.want(topic)
@@ -84,7 +84,7 @@ export class Consumer {
     const { topic, partition } = assignment
     const replaced = this.#byName.get(`${topic}/${partition}`)
     if (replaced === undefined) return false
-    const moved = this.#partitionOf(assignment)
+    const moved = assignedPartition(assignment)
     replaced.isAssigned = false
     this.#partitions[this.#partitions.indexOf(replaced)] = moved
     this.#byName.set(`${topic}/${partition}`, moved)
@@ -283,12 +283,10 @@ export class Consumer {
     this.#wake?.cancel()
     this.#wake = dueUs === Number.MAX_SAFE_INTEGER ? undefined : clock.setTimer(dueUs - nowUs, () => this.#progressed())
   }
+}
 
-  #partitionOf({ topic, partition, from, leaderEpoch }: Assignment): AssignedPartition {
-    const assigned = new AssignedPartition(topic, partition, from, leaderEpoch)
-    if (this.#services.rules.checksCommittedEpoch === true) assigned.lastEpoch = assigned.readEpoch
-    return assigned
-  }
+function assignedPartition({ topic, partition, from, leaderEpoch }: Assignment): AssignedPartition {
+  return new AssignedPartition(topic, partition, from, leaderEpoch)
 }
 
 function closedFailure(): Failure {

@@ -240,6 +240,7 @@ export class FetchedRecords {
     const lastOffset = batchLastOffset(this.#bytes, this.#at)
     if (lastOffset >= partition.offset) partition.offset = lastOffset + 1
     partition.lastEpoch = batchLeaderEpoch(this.#bytes, this.#at)
+    partition.readEpoch = partition.lastEpoch
     this.#at += batchBytes(this.#bytes, this.#at)
     if (this.#cursor !== undefined && this.#cursor.bytes !== this.#bytes) this.#release(this.#cursor.bytes)
     this.#cursor = undefined

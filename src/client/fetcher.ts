@@ -160,12 +160,14 @@ export class Fetcher {
     )
   }
 
-  #positionOf({ topic, partition, offset, lastEpoch, readReplica }: AssignedPartition): FetchPosition {
+  #positionOf({ topic, partition, offset, lastEpoch, readEpoch, readReplica }: AssignedPartition): FetchPosition {
     const { metadata } = this.#services
     const topicId = metadata.topic(topic)?.id ?? ZERO_UUID
     const currentLeaderEpoch = metadata.partition(topic, partition)?.leaderEpoch ?? -1
+    // A leader cannot check an assigned epoch above its own, which may also be that of another topic or cluster.
+    const assignedEpoch = readEpoch <= currentLeaderEpoch ? readEpoch : -1
     // A follower that lags would take the position for a divergence.
-    const lastFetchedEpoch = readReplica === undefined ? lastEpoch : -1
+    const lastFetchedEpoch = readReplica !== undefined ? -1 : lastEpoch >= 0 ? lastEpoch : assignedEpoch
     return { topic, topicId, partition, offset, currentLeaderEpoch, lastFetchedEpoch }
   }
 
@@ -251,9 +253,10 @@ export class Fetcher {
       const { topic, partition: number, offset } = partition
       const message = `${topic}-${number} was truncated to offset ${endOffset} of leader epoch ${epoch}`
       const detail = `${message}; records before offset ${offset} that were already read are gone, and reading continues from there`
-      if (endOffset >= 0 && endOffset < offset) partition.moveTo(endOffset)
-      partition.lastEpoch = -1
-      partition.problem = clientFailure('definite', 'LOG_TRUNCATED', detail)
+      // As in Java, a consumer that may reset its position corrects a committed one without an error.
+      const isReported = partition.lastEpoch >= 0 || this.#settings.autoOffsetReset === 'error'
+      partition.moveTo(endOffset >= 0 ? Math.min(endOffset, offset) : offset)
+      if (isReported) partition.problem = clientFailure('definite', 'LOG_TRUNCATED', detail)
     } else if (answer.records !== null && answer.records.length > 0) {
       const aborted = this.#settings.isolationLevel === 'read_committed' ? answer.abortedTransactions : null
       const { world, settings } = this.#services

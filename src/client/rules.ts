@@ -30,8 +30,6 @@ export interface ClientRules {
   readonly selectBatches?: (batches: Uint8Array, aborted: readonly AbortedTransaction[]) => ReadonlySet<number>
   /** Whether a batch fails with a retriable error before its delivery timeout, as in a client that counts retries. */
   readonly givesUp?: (batch: object, error: string) => boolean
-  /** Whether the first fetch from a committed offset already detects a truncation, as in Java and librdkafka (KIP-320). */
-  readonly checksCommittedEpoch?: boolean
   /** Overrides whether an error of a coordinator, of InitProducerId or of ListOffsets is retried, to act as another client. */
   readonly retries?: (api: string, code: number) => boolean | undefined
 }

@@ -36,14 +36,19 @@ function checkSession({ name, consumer }: Client, attempt: Attempt): string | un
   return `${what} has epoch ${request.sessionEpoch} of session ${request.sessionId}; expected epoch ${epoch} of session ${id}`
 }
 
-function checkPosition(client: Client, attempt: Attempt, { name, offset, lastEpoch }: FetchedPosition): Outcome {
+function checkPosition(
+  client: Client,
+  attempt: Attempt,
+  { name, offset, leaderEpoch, lastEpoch }: FetchedPosition,
+): Outcome {
   const expected = client.consumer!.fetches.get(attempt)!.expected.get(name)
   const fetched = `${client.name} fetched ${name} at offset ${offset}`
   if (expected === undefined) return `${fetched}, but is not assigned to it`
   if (!expected.offsets.includes(offset)) return `${fetched}; expected ${expected.offsets.join(' or ') || 'a lookup'}`
-  const hasEpoch = attempt.version >= 12 && expected.lastEpoch !== undefined
-  if (!hasEpoch || lastEpoch === expected.lastEpoch) return true
-  return `${fetched} after leader epoch ${lastEpoch}; expected ${expected.lastEpoch}`
+  if (attempt.version < 12 || expected.lastEpoch === undefined) return true
+  const isAssigned = expected.lastEpoch < 0 && expected.positionEpoch <= leaderEpoch
+  const due = isAssigned ? expected.positionEpoch : expected.lastEpoch
+  return lastEpoch === due || `${fetched} after leader epoch ${lastEpoch}; expected ${due}`
 }
 
 export const polls = guarantee('S52 a poll returns what was fetched', {

@@ -23,6 +23,8 @@ export interface NextFetch {
   readonly offsets: readonly number[]
   /** Undefined if the fetch may omit it, because it follows a lookup or goes to a follower. */
   readonly lastEpoch: number | undefined
+  /** The epoch that was assigned with the position. It replaces a `lastEpoch` of −1, unless it is above the leader's. */
+  readonly positionEpoch: number
   readonly failure: FetchFailure | undefined
   readonly isSeeking: boolean
 }
@@ -47,12 +49,15 @@ export class ReadPartition {
   #lookups: number[] = []
   /** The leader epoch that was assigned with the position. It is −1 once a broker has served the partition. */
   #assignedEpoch: number
+  /** The same, until the position is truncated or looked up. */
+  #positionEpoch: number
 
   constructor(topic: string, partition: number, from: StartingPoint, leaderEpoch = -1) {
     this.topic = topic
     this.partition = partition
     this.name = `${topic}-${partition}`
     this.#assignedEpoch = leaderEpoch
+    this.#positionEpoch = leaderEpoch
     if (typeof from === 'number') this.offsets = [from]
     else this.#lookups = [typeof from === 'string' ? SPECIAL_TIMESTAMP[from] : from.timestampMs]
   }
@@ -64,7 +69,13 @@ export class ReadPartition {
   get nextFetch(): NextFetch {
     const { isSeeking, failure } = this
     const isOptional = isSeeking || this.readReplica !== undefined
-    return { offsets: [...this.offsets], lastEpoch: isOptional ? undefined : this.lastEpoch, failure, isSeeking }
+    return {
+      offsets: [...this.offsets],
+      lastEpoch: isOptional ? undefined : this.lastEpoch,
+      positionEpoch: this.#positionEpoch,
+      failure,
+      isSeeking,
+    }
   }
 
   applyLookup(timestamp: number, offset: number): void {
@@ -77,7 +88,7 @@ export class ReadPartition {
   applyFetch(offset: number, lastEpoch: number, atStart: NextFetch): void {
     // Another fetch may have moved the position, or caused a lookup, while this one waited for its connection.
     if (!this.offsets.includes(offset) || (this.isSeeking && !atStart.isSeeking)) return
-    if (this.isSeeking) this.lastEpoch = lastEpoch
+    if (this.isSeeking && lastEpoch < 0) this.#forgetEpochs()
     this.offsets = [offset]
     this.#lookups = []
     this.failure = undefined
@@ -100,16 +111,21 @@ export class ReadPartition {
     else this.offsets = []
   }
 
-  applyData(data: PartitionData, { isolationLevel }: ConsumerSettings): void {
+  applyData(data: PartitionData, { isolationLevel, autoOffsetReset }: ConsumerSettings): void {
     const { preferredReadReplica, divergingEpoch, records, abortedTransactions } = data
     this.#assignedEpoch = -1
     if (preferredReadReplica >= 0) this.readReplica = preferredReadReplica
     else if (divergingEpoch.epoch >= 0) {
       this.offsets = [Math.min(this.offsets[0]!, divergingEpoch.endOffset)]
-      this.lastEpoch = -1
-      this.problem = 'LOG_TRUNCATED'
+      if (this.lastEpoch >= 0 || autoOffsetReset === 'error') this.problem = 'LOG_TRUNCATED'
+      this.#forgetEpochs()
     } else if (records !== null)
       this.#buffer(records, (isolationLevel === 'read_committed' && abortedTransactions) || [])
+  }
+
+  #forgetEpochs(): void {
+    this.lastEpoch = -1
+    this.#positionEpoch = -1
   }
 
   #buffer(bytes: Uint8Array, abortedTransactions: NonNullable<PartitionData['abortedTransactions']>): void {

@@ -50,7 +50,7 @@ export class ConsumingApplication {
     this.#commitsDuringRecord =
       planned.commits === 'in-background' &&
       context.plan.faults.some(({ trigger }) => trigger.on === 'step' && trigger.step === 'commit')
-    const rules = { ...context.rules.client, checksCommittedEpoch: true }
+    const { client: rules } = context.rules
     this.#member = new Client(machine.world, clientOptionsOf(context.plan, machine.name, 0), rules).groupConsumer({
       groupId: GROUP,
       topics: [context.plan.topics[0]!.name],
