@@ -30,6 +30,11 @@ export interface QueueRules {
   readonly acknowledgesWhen: 'stored' | 'received'
   /** The stored ranges that a new leader applies. The start offset alone does not cover records finished out of order. */
   restored(ranges: readonly StateRange[]): readonly StateRange[]
+  /**
+   * Whether a leader's read says where the epochs of its log start. Otherwise the progress in records that the log has lost is kept,
+   * and the group skips the new records at their offsets. KIP-320 has the same check for consumers.
+   */
+  readonly readsWithEpochs: boolean
   /** Whether a group's first start offset is stored at once. Otherwise the next leader resolves `latest` again, and skips records. */
   readonly storesFirstStart: boolean
   /** Whether a fetch may use the loaded state. Its leader is not notified of a reset, and would go on with the old state. */
@@ -45,6 +50,7 @@ export const queueRules: QueueRules = {
   isFinished: (state) => state === 'acknowledged' || state === 'archived',
   acknowledgesWhen: 'stored',
   restored: (ranges) => ranges,
+  readsWithEpochs: true,
   storesFirstStart: true,
   isConfirmed: ({ sentUs, answeredUs }, { startedUs, subscribedUs }) =>
     sentUs >= subscribedUs && answeredUs >= startedUs - CONFIRMED_FOR_US,

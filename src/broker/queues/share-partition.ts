@@ -111,7 +111,8 @@ export class SharePartition {
       this.#deliveries === undefined && this.#closedWith === undefined,
       'only a loading share partition reads its state',
     )
-    this.#stored.read((state) => {
+    const epochs = this.#host.rules.readsWithEpochs ? this.partition.log.epochs.entries : []
+    this.#stored.read(epochs, (state) => {
       if ('errorCode' in state) return this.close(state)
       if (state.startOffset >= 0) return this.#activate(state)
       const { reset } = this.#host.settingsOf(this.group)
@@ -185,7 +186,7 @@ export class SharePartition {
       client,
       key: { groupId: this.group, topicId, partition: this.partition.index },
       leaderEpoch,
-      epochs: () => this.partition.log.epochs.entries,
+      currentEpoch: () => this.partition.leaderEpoch,
       fenced: (outcome) => this.close(outcome),
       confirmed: () => {
         this.#stored.catchUp(this.#deliveries!.inFlight)

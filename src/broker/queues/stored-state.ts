@@ -36,8 +36,8 @@ export interface StoredStateOptions {
   readonly client: StateClient
   readonly key: SharePartitionKey
   readonly leaderEpoch: number
-  /** The leader epochs of the log. The last may be above `leaderEpoch`, because an epoch can end without a change of the leader. */
-  readonly epochs: () => readonly EpochEntry[]
+  /** It may be above `leaderEpoch`, because an epoch can end without a change of the leader. */
+  readonly currentEpoch: () => number
   /** Called if the state was altered or deleted, or has another leader. It must call `close`. */
   readonly fenced: (outcome: Outcome) => void
   /** Called when a check has confirmed the state. */
@@ -104,11 +104,11 @@ export class StoredState {
     return this.#confirmation
   }
 
-  /** Does not call `done` after `close`. */
-  read(done: (state: LoadedState | Outcome) => void): void {
+  /** `epochs` are those of the leader's log. Does not call `done` after `close`. */
+  read(epochs: readonly EpochEntry[], done: (state: LoadedState | Outcome) => void): void {
     assert(!this.#wasRead, 'a state is read once')
-    const { leaderEpoch, epochs } = this.#options
-    this.#call('read', { leaderEpoch, epochStarts: epochs().slice(-EPOCHS_MAX) }, (error, result, sentUs) => {
+    const { leaderEpoch } = this.#options
+    this.#call('read', { leaderEpoch, epochStarts: epochs.slice(-EPOCHS_MAX) }, (error, result, sentUs) => {
       if (result === undefined) return done(failureOf(error))
       this.#confirm(sentUs)
       const { stateEpoch, startOffset, stateBatches } = result
@@ -175,7 +175,7 @@ export class StoredState {
   }
 
   #send(): void {
-    const { leaderEpoch, epochs } = this.#options
+    const { leaderEpoch, currentEpoch } = this.#options
     assert(this.#sent === undefined && this.#queued.length > 0, 'one write at a time takes the queued changes')
     this.#sent = this.#queued.splice(0)
     const { startOffset, completeCount } = this.#sent.at(-1)!.progress
@@ -189,7 +189,7 @@ export class StoredState {
       }))
     // A gap in a compacted log can exceed the field's 32 bits.
     const deliveryCompleteCount = Math.min(completeCount, 0x7fff_ffff)
-    const progressEpoch = epochs().at(-1)?.epoch ?? leaderEpoch
+    const progressEpoch = currentEpoch()
     this.#sendFrom(0, {
       stateEpoch: this.#stateEpoch,
       leaderEpoch,

@@ -101,7 +101,8 @@ function read(at: Situation, { leaderEpoch, epochStarts = [] }: ShareStateFields
   if (rules.isLeaderFenced(leaderEpoch, stored.value.leaderEpoch)) return { error: errorCode.FENCED_LEADER_EPOCH }
   if (!at.exists) return UNKNOWN
   const { startOffset, stateBatches, progressEpoch } = stored.value
-  const endOffset = Math.max(rules.progressEnd(progressEpoch, epochStarts), 0)
+  const nextEpoch = progressEpoch < 0 ? undefined : epochStarts.find(({ epoch }) => epoch > progressEpoch)
+  const endOffset = Math.max(nextEpoch?.startOffset ?? Infinity, 0)
   if (startOffset > endOffset || (stateBatches.at(-1)?.lastOffset ?? -1) >= endOffset)
     return {
       error: errorCode.NONE,

@@ -12,11 +12,6 @@ interface Start {
   readonly startOffset: number
 }
 
-interface EpochStart {
-  readonly epoch: number
-  readonly startOffset: number
-}
-
 export interface ShareStateRules {
   /** Whether a later leader has read the state. It would deliver the records again that the sender reports as accepted. */
   isLeaderFenced(asked: number, stored: number): boolean
@@ -34,11 +29,6 @@ export interface ShareStateRules {
   supersedes(written: Delivery, stored: Delivery): boolean
   /** The start offset after a write. It never decreases, for the same reason. */
   startOffsetAfter(written: number, stored: number): number
-  /**
-   * The offset from which the records of a log were written after the progress was stored, or Infinity. If the log has lost records,
-   * the progress reaches beyond it, and would make the group skip their successors. KIP-320 has the same rule for consumers.
-   */
-  progressEnd(progressEpoch: number, epochStarts: readonly EpochStart[]): number
   /** The first offset of the log that loading needs, given the offset of the latest snapshot of each share partition. */
   neededFrom(snapshotOffsets: readonly number[], endOffset: number): number
 }
@@ -61,7 +51,5 @@ export const shareStateRules: ShareStateRules = {
       written.deliveryCount - stored.deliveryCount ||
       written.deliveryState - stored.deliveryState) > 0,
   startOffsetAfter: (written, stored) => Math.max(written, stored),
-  progressEnd: (progressEpoch, epochStarts) =>
-    (progressEpoch < 0 ? undefined : epochStarts.find(({ epoch }) => epoch > progressEpoch)?.startOffset) ?? Infinity,
   neededFrom: (snapshotOffsets, endOffset) => snapshotOffsets.reduce((a, b) => Math.min(a, b), endOffset),
 }

@@ -147,6 +147,15 @@ export const progressCoversNoLaterRecords = guarantee('S62 share progress covers
   statement:
     'If a partition loses records, its share groups lose their progress in them, and get the new records at those offsets.',
   source: 'KIP-932; KIP-320',
+  // A loss that takes records but leaves the progress in them is rare, so what the truncation needs is checked in every request.
+  ShareStateCallStarted(_, { call: { queue, operation, isFromBroker, asked } }) {
+    if (!isFromBroker || (operation !== 'read' && operation !== 'write')) return undefined
+    const epoch = (operation === 'read' ? asked.epochStarts?.at(-1)?.epoch : asked.progressEpoch) ?? -1
+    return inQueue(
+      queue,
+      epoch < asked.leaderEpoch && `a leader's request to ${operation} the state does not name its log's epoch`,
+    )
+  },
   SharePartitionLoaded(_, fact, { queues }) {
     const queue = queues.queueIn(fact)
     if (queue.lostFrom === Infinity || queue.hasForeignProgress) return undefined
