@@ -1,5 +1,6 @@
 /** The batches of a stand-in partition, in memory and in one segment. Its producer state is the real one. */
 
+import { LeaderEpochs } from '../../broker/log/leader-epochs.ts'
 import type { PartitionLog } from '../../broker/log/partition-log.ts'
 import { ProducerState } from '../../broker/log/producers/producer-state.ts'
 import type { LogRules } from '../../broker/log/rules.ts'
@@ -29,6 +30,8 @@ export interface LogHost {
 }
 
 export class StandInLog {
+  /** Those in which this broker has led. */
+  readonly epochs = new LeaderEpochs()
   readonly directory: string
   readonly config: { maxMessageBytes: number; readonly segmentBytes: number }
   readonly producers: ProducerState

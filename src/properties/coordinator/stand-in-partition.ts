@@ -183,6 +183,7 @@ export class StandInPartition {
   #become(role: ReplicaRole, leaderEpoch: number): void {
     const { name: partition, topicId, highWatermark } = this
     this.leaderEpoch = leaderEpoch
+    if (role === 'leader') this.log.epochs.assign(leaderEpoch, this.log.endOffset)
     this.#host.trace({ type: 'ReplicaRoleChanged', partition, topicId, role, leaderEpoch, highWatermark })
     this.log.replica ??= this.#host.node.replicas.get(partition)!
   }
