@@ -91,6 +91,11 @@ export class StandInPartition {
     return reader === 'committed' ? this.log.lastStableOffset(this.highWatermark) : this.highWatermark
   }
 
+  /** No transaction of its log is undecided because of damage. */
+  endOfRead(reader: Reader): number {
+    return this.readableEnd(reader)
+  }
+
   follow({ leader, leaderEpoch, partitionEpoch, isr }: Assignment): void {
     if (leader !== NODE) this.ledSince = -1
     else if (!this.isLeader) {
