@@ -43,12 +43,15 @@ test.for(['classic', 'share'])('a %s group gets the last MiB again, and not ever
 })
 
 test.for(['consumer', 'share'])('a %s group notices a reader that leaves after the only write', async (protocol) => {
-  const args = await topicWith(`short-${protocol}`, 5, protocol)
-  const member = start([...args, '--until-end'])
-  member.child.stdout!.once('data', () => member.child.stdout!.destroy())
-  const { code, stdout } = await member.ended
-  expect(code).toBe(0)
-  // A reader that was stalled for too long has got the last line end too, and so has read everything.
-  if (stdout.length === 5000) expect((await run(...args, '--until-end')).stdout).toBe('')
-  else expect(await nextOffset(args)).toBe(0)
+  let tries = 0
+  let args: readonly string[] = []
+  // If this process stalls, it leaves only after the last line end, like a reader that has read everything.
+  async function leaveEarly() {
+    args = await topicWith(`short-${protocol}-${++tries}`, 5, protocol)
+    const member = start([...args, '--until-end'])
+    member.child.stdout!.once('data', () => member.child.stdout!.destroy())
+    return member.ended
+  }
+  await expect.poll(leaveEarly).toMatchObject({ code: 0, stderr: expect.stringContaining('the pipe was closed') })
+  expect(await nextOffset(args)).toBe(0)
 })

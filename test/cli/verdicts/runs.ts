@@ -62,7 +62,7 @@ export const runsWithVerdict: readonly Run[] = [
   run('mutants --only kafka-3968-directory-not-synced --no-shrink', ['--json'], { isLong: true }),
   run('bench --quick --micro protocol', ['--json'], { isLong: true }),
   withPaths(run('bench run --bootstrap BROKER', MEASUREMENT, { isLong: true }), workload),
-  run('bench capacity --bootstrap BROKER --p99 1s --rate 100 --seconds 1', MEASUREMENT, { isLong: true }),
+  run('bench capacity --bootstrap BROKER --p99 1s --rate 1000 --seconds 1', MEASUREMENT, { isLong: true }),
   withPaths(run('bench compare --threshold 30'), benchmark, benchmark),
   run('verify -b BROKER --duration 0.1 --no-group', MEASUREMENT, { isLong: true }),
   run('doctor BROKER'),

@@ -24,18 +24,19 @@ export async function benchSustained(
   command: string,
 ): Promise<ExitCode> {
   const choice = sustainedChoice(path, flags)
+  const { json, shard } = flags
+  const folder = flags.report ?? defaultReportFolder() + (shard === undefined ? '' : `-shard-${shard.index}`)
+  const inputs = flags.payload === undefined ? [] : [flags.payload]
+  const expected = { defaultReport: folder, reportParts: OMB_FILES, inputs }
+  const outputs = flags.dryRun === true ? undefined : prepareOutputs(flags, expected)
   const { jobsFor, ...sized } = await measuredSizing(choice, flags.jobs)
   const notes = secrets.hideInData([...choice.notes, ...sized.notes])
   for (const note of notes) say(`note: ${note}`)
-  if (flags.dryRun === true) {
+  if (outputs === undefined) {
     const settings = secrets.hideInData({ workload: choice.workload, driver: choice.driver })
     process.stdout.write(`${JSON.stringify(settings, null, 2)}\n`)
     return ExitCode.ok
   }
-  const { json, shard } = flags
-  const folder = flags.report ?? defaultReportFolder() + (shard === undefined ? '' : `-shard-${shard.index}`)
-  const inputs = flags.payload === undefined ? [] : [flags.payload]
-  const outputs = prepareOutputs(flags, { defaultReport: folder, reportParts: OMB_FILES, inputs })
   const interruption = new Interruption(
     `deleting ${flags.topics === undefined ? 'the topics' : 'its own groups'} and writing the report`,
     {
