@@ -76,7 +76,10 @@ export const undecidedRuns: readonly (readonly [Run, number])[] = [
   [run(`${PROPERTY} --mutant kafka-3968-directory-not-synced`, ALL), 1],
   [withPaths(run('chaos --jobs 1 --seeds 1 --app', ALL, { isLong: true }), receipts), 1],
   [withPaths(run('chaos --jobs 1 --only lost-00000000 --app', ALL, { isLong: true }), receipts), 1],
-  [run(`what-if ${SMALLEST_SETUP} --set zookeeper.connect=zk:2181 --fail-on lost:healthy`, ALL, { isLong: true }), 1],
+  [
+    run(`what-if ${SMALLEST_SETUP} --topic-set retention.bytes=1000 --fail-on skipped:routine`, ALL, { isLong: true }),
+    1,
+  ],
   [ofService('--time 1ms', { isLong: true }), 1],
   [run('merge campaign-1.json', ALL, { files: '8416bc6f/shards' }), 64],
   [run('merge bench-1.json', MEASUREMENT, { files: '8416bc6f/shards' }), 1],
