@@ -184,6 +184,7 @@ class Surveyor {
       const wrong = findWrongByte(batch, position, codecs)
       if (wrong === undefined) return undefined
       batch[wrong.index]! ^= wrong.bits
+      if (after !== undefined && batchBaseOffset(after, 0) <= batchLastOffset(batch, 0)) return undefined
     } else if (!isFlushed && isZeroSector(batch, position, 0)) {
       return undefined
     } else if (header.magic !== MAGIC) {
@@ -216,7 +217,11 @@ class Surveyor {
 
   #damageOf(corrected: Uint8Array): Damage | undefined {
     const header = readBatchHeader(corrected, 0)
-    const fits = header.baseOffset >= this.#offset && isInReach(this.#survey.segment.baseOffset, header.lastOffset)
+    const { segment, mayFollowGap } = this.#survey
+    // The base offset may be wrong as well, and no checksum covers it.
+    const follows =
+      header.baseOffset === this.#offset || (header.baseOffset > this.#offset && mayFollowGap(header, this.#offset))
+    const fits = follows && isInReach(segment.baseOffset, header.lastOffset)
     if (!fits || !this.#isValid(corrected)) return undefined
     return { position: this.#position, header, marker: markerIn(corrected, 0, header) }
   }

@@ -410,6 +410,17 @@ describe('after a kill, an unflushed batch', () => {
     }
   })
 
+  it.each(['delete', 'compact'])(
+    'with a wrong base offset and one more wrong byte keeps its offsets (%s)',
+    async (policy) => {
+      const { expected, files } = await written('a kill', policy)
+      const position = batchBytes(files.get(logFile(0))!, 0)
+      const twice = (bytes: Uint8Array) => flipped(position + 5, 0x23)(flipped(position + 70, 1)(bytes))
+      const { machine, log } = await loaded(changed(files, logFile(0), twice), policy)
+      expect(unreadable(await contentsOf(machine, log), expected, policy).size).toBe(1)
+    },
+  )
+
   it('that looks torn ends the log, but the batches after it are saved', async () => {
     const { files, paths } = await written('a kill')
     const [path, ...later] = paths.filter((each) => each.endsWith('.log')).slice(1)
