@@ -35,6 +35,8 @@ const PROGRAMS = [
   'lab/node/grade/grading-worker.js',
   'properties/runner/worker.js',
   'real/decompression/worker.js',
+  'real/processes/isolation/connections/guard-thread.js',
+  'real/processes/isolation/connections/heir-process.js',
   'services/registry/node/formats/xml-worker.js',
   'testing/simulated/outside/databases/real/bridge-worker.js',
   'testing/simulated/outside/databases/real/keeper-process.js',

@@ -22,5 +22,6 @@ export const expectedSkips: readonly ExpectedSkip[] = [
   ['test/unit/cluster/start-cluster', 'this machine has no IPv6'],
   // A container may forbid it even to root.
   ['test/compatibility/apache-suite', NO_NAMESPACE],
+  ['test/cli/service-remotes', NO_NAMESPACE],
   ...(process.getuid?.() === 0 ? [] : withoutRoot),
 ]

@@ -1,9 +1,10 @@
-/** Parses the values of `--dependency`, `--request` and `--rename-ids`. Each adds to the earlier ones. */
+/** Parses the values of `--dependency`, `--request`, `--allow-remote` and `--rename-ids`. Each adds to the earlier ones. */
 
+import { isIP } from 'node:net'
 import { InvalidArgumentError } from 'commander'
 import { ClusterError } from '../../cluster/cluster-error.ts'
 import { endpointOf, hostOrEndpoint } from '../../cluster/endpoint.ts'
-import type { Dependency, Route } from '../../testing/live/rounds/service-test.ts'
+import type { AllowedRemotes, Dependency, Route } from '../../testing/live/rounds/service-test.ts'
 import { type PostgresUrl, parsePostgresUrl } from '../../testing/live/rounds/tables/postgres-url.ts'
 import { wrongUsage } from '../command-error.ts'
 
@@ -55,6 +56,17 @@ export function route(text: string, before: readonly Route[] = []): readonly Rou
       "It takes a method and a URL without a login, such as 'POST http://localhost:8080/orders'.",
     )
   return [...before, { method, url }]
+}
+
+export function allowedRemotes(text: string, before: AllowedRemotes = []): AllowedRemotes {
+  if (text === 'any') return text
+  const [, host = '', bits] = /^([^/%]+)(?:\/(\d{1,3}))?$/.exec(text) ?? []
+  const bitsMax = isIP(host) === 6 ? 128 : 32
+  const prefix = Number(bits ?? bitsMax)
+  const address = isIP(host) > 0 && prefix <= bitsMax ? { host, port: 0, prefix } : hostOrEndpoint(text)
+  if (address === undefined)
+    throw new InvalidArgumentError('It takes HOST, HOST:PORT, a subnet such as 172.17.0.0/16, or any.')
+  return before === 'any' ? before : [...before, address]
 }
 
 export function repeated(text: string, before: readonly string[] = []): readonly string[] {

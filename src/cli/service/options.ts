@@ -5,12 +5,12 @@ import type { Shard } from '../../campaign/shards.ts'
 import type { ExportFormat } from '../../record-files/exports/formats.ts'
 import { FORMATS } from '../../record-files/exports/formats.ts'
 import { isRoundName, roundNames } from '../../testing/live/rounds/round-names.ts'
-import type { Dependency, Route } from '../../testing/live/rounds/service-test.ts'
+import type { AllowedRemotes, Dependency, Route } from '../../testing/live/rounds/service-test.ts'
 import { isFindingId } from '../../verdicts/findings/finding-id.ts'
 import type { StartingTopics } from '../broker/starting-topics.ts'
 import { wrongUsage } from '../command-error.ts'
 import { exportFormat, integerIn, secondsUpTo, startingTopic } from '../option-values.ts'
-import { dependency, idFields, repeated, route } from './edge-values.ts'
+import { allowedRemotes, dependency, idFields, repeated, route } from './edge-values.ts'
 
 /** These apply to a command and to `--app`. */
 export interface FindingOptions {
@@ -31,6 +31,7 @@ export interface ServiceOptions extends FindingOptions {
   readonly deadLetters?: StartingTopics
   readonly request?: readonly Route[]
   readonly dependency?: readonly Dependency[]
+  readonly allowRemote?: AllowedRemotes
   readonly ignore?: readonly string[]
   readonly checked?: readonly string[]
   readonly strict?: boolean
@@ -92,6 +93,11 @@ export function addServiceOptions(chaos: Command): Command {
       '--dependency <name=address>',
       'a server to strike through a relay at {NAME}; with a postgres:// URL, its tables are compared; may be repeated',
       dependency,
+    )
+    .option(
+      '--allow-remote <address>',
+      'another machine to which the service may connect: HOST, HOST:PORT, a subnet, or any; may be repeated',
+      allowedRemotes,
     )
     .option(
       '--ignore <table[.column]>',

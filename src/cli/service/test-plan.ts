@@ -104,6 +104,7 @@ export async function serviceTestOf(given: GivenTest): Promise<ServiceTest> {
     only,
     shard,
     accepted: options.accepted === undefined ? [] : readAcceptedFile(options.accepted),
+    allowedRemotes: options.allowRemote ?? [],
     mayExit: options.mayExit === true,
   }
 }

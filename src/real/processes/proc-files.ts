@@ -4,6 +4,9 @@
  */
 
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
+import { SocketAddress } from 'node:net'
+import { endianness } from 'node:os'
+import type { Address } from '../../world/network.ts'
 
 export interface ProcessStat {
   /** Whether it is running or waiting for a core. */
@@ -15,6 +18,13 @@ export interface ProcessStat {
   /** User and system time, in steps of `TICK_MS`. */
   readonly cpuMs: number
   readonly residentBytes: number
+}
+
+export interface TcpSocket {
+  /** The local one. */
+  readonly port: number
+  /** Undefined if it listens. */
+  readonly peer: Address | undefined
 }
 
 /** The unit of times, which is fixed in Linux's user-space interface. */
@@ -63,11 +73,31 @@ export function ownerOfPort(
 
 /** The TCP ports on which these processes listen. */
 export function listeningPorts(pids: readonly number[]): readonly number[] {
+  return [...new Set(socketsOf(pids).flatMap(({ port, peer }) => (peer === undefined ? port : [])))]
+}
+
+export function socketsOf(pids: readonly number[]): readonly TcpSocket[] {
   const files = new Set(pids.flatMap(openFilesOf))
-  const ports = [...socketsWith('')]
-    .filter((fields) => fields[3] === LISTENING && files.has(`socket:[${fields[9]}]`))
-    .map((fields) => Number.parseInt(fields[1]!.split(':')[1]!, 16))
-  return [...new Set(ports)]
+  return [...socketsWith('')]
+    .filter((fields) => files.has(`socket:[${fields[9]}]`))
+    .map(([, local, remote, state]) => ({
+      port: addressOf(local!).port,
+      peer: state === LISTENING ? undefined : addressOf(remote!),
+    }))
+}
+
+/** Takes the 4 or 16 bytes of an IP address. One of IPv4 that is mapped to IPv6 gets its own form. */
+export function hostOf(bytes: Buffer): string {
+  if (bytes.length === 4) return bytes.join('.')
+  const groups = bytes.toString('hex').match(/..../g)!
+  return new SocketAddress({ address: groups.join(':'), family: 'ipv6' }).address.replace(/^::ffff:(?=.*\.)/, '')
+}
+
+/** The host has words of 32 bits in the machine's byte order. */
+function addressOf(field: string): Address {
+  const [host, port] = field.split(':')
+  const bytes = Buffer.from(host!, 'hex')
+  return { host: hostOf(endianness() === 'LE' ? bytes.swap32() : bytes), port: Number.parseInt(port!, 16) }
 }
 
 /** How many bytes have arrived at a TCP socket that its process has not read yet. */

@@ -3,6 +3,7 @@
 import type { ProducerRecord } from '../../../client/record-to-send.ts'
 import type { LiveFault } from '../../../faults/spellings.ts'
 import type { SqlStatement } from '../../../project/sql-script.ts'
+import type { AllowedAddress } from '../../../real/processes/isolation/connections/allowed-addresses.ts'
 import type { SampleSchema } from '../../../record-files/schemas/registration.ts'
 import type { TimelineEntry } from '../../../render/timeline.ts'
 import type { AcceptedEntry, AcceptedResult } from '../../../verdicts/findings/accepted.ts'
@@ -61,6 +62,9 @@ export interface Dependency {
   readonly isRegistry?: true
 }
 
+/** With `any`, the commands' connections are not guarded at all. */
+export type AllowedRemotes = readonly AllowedAddress[] | 'any'
+
 export interface ProgramSettings {
   /** Undefined for the one command after `--`. */
   readonly name: string | undefined
@@ -99,6 +103,8 @@ export interface ServiceTest {
   readonly deadLetters: readonly string[]
   /** The places and fields that are not compared, and the faults of the input that are ruled out. */
   readonly ignore: readonly string[]
+  /** The other machines to which its commands may connect, besides the dependencies. */
+  readonly allowedRemotes?: AllowedRemotes
   /** The places that the check covers. */
   readonly checked?: readonly string[]
   /** Whether a test with gaps counts as not tested. */

@@ -35,6 +35,8 @@ const POLL = { msMin: 10, msMax: 50, share: 0.1 } as const
 const NUDGE_MS = 7000
 const NUDGE_INPUTS = 12
 const BATCH_INPUTS = 3
+/** npm and Prisma would connect to their own servers, which ends the test. */
+const NO_UPDATE_CHECKS = { npm_config_update_notifier: 'false', CHECKPOINT_DISABLE: '1' }
 
 /** Starts the relays and the cluster, but not yet the commands. @throws {ClusterError} */
 export async function openService(given: ServiceTest, onLine: (line: string) => void): Promise<Service> {
@@ -93,7 +95,7 @@ export class Service {
     this.testbed = new Testbed<Variables>(cluster, undefined, { seedBroker: 1 })
     this.feeder = new Feeder(test, { cluster, ledger, programs, requester: new Requester(timeline) }, file)
     this.effects = new Effects(surroundings, cluster, programs)
-    this.#variables = { SAMSA_INPUTS: file }
+    this.#variables = { SAMSA_INPUTS: file, ...NO_UPDATE_CHECKS }
     this.#setup = new Setup(test, programs, clock.nowMs)
     const launch = () => ({ cwd: test.cwd, env: { ...process.env, ...this.#directVariables } })
     const line =

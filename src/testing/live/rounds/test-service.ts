@@ -11,6 +11,7 @@ import type { Audience } from './playing/audience.ts'
 import { Forecast } from './playing/forecast.ts'
 import { RoundLog } from './playing/round-log.ts'
 import { RoundPlayer } from './playing/round-player.ts'
+import { guardRemotes } from './remote-guard.ts'
 import { resultOf } from './result.ts'
 import { needsCommits } from './round-end.ts'
 import { Schedule } from './schedule.ts'
@@ -38,11 +39,15 @@ export function tryService(test: ServiceTest, audience: Audience): Promise<Trial
 }
 
 async function withRounds<T>(test: ServiceTest, audience: Audience, use: (rounds: Rounds) => Promise<T>): Promise<T> {
-  const service = await openService(test, audience.onLine)
+  const guard = await guardRemotes(test, audience.onNotice)
+  let service: Service | undefined
   try {
-    return await use(new Rounds(service, audience))
+    service = await openService(test, audience.onLine)
+    const interrupted = Promise.race([audience.interrupted, guard.tripped])
+    return await use(new Rounds(service, { ...audience, interrupted }))
   } finally {
-    await service.close()
+    await service?.close()
+    await guard.close()
   }
 }
 

@@ -18,6 +18,6 @@ export interface Audience {
   readonly commandOf: Circumstances['commandOf']
   /** Receives each line that a process prints. */
   readonly onLine: (line: string) => void
-  /** Ends the test when it resolves. */
+  /** Ends the test when it resolves, or when it rejects with a `Finding`. */
   readonly interrupted: Promise<unknown>
 }

@@ -6,6 +6,7 @@ import { Exits } from '../exits.ts'
 import { endFaults, judgeAfterRestart, judgeCommitted, recover } from '../failures/recovery.ts'
 import { damagesIn, suspectsOf } from '../failures/round-failure.ts'
 import { namesOf } from '../ledger.ts'
+import { RemoteConnection } from '../remote-guard.ts'
 import type { PlayedRound } from '../result.ts'
 import { awaitReaction, judgeEnd, judgeRound, needsCommits } from '../round-end.ts'
 import { allowsExit } from '../round-names.ts'
@@ -155,7 +156,12 @@ export class RoundPlayer {
   /** A finding under odd inputs says how to rule them out. */
   #endOf({ planned, faults, shortfall, exclusion }: Round, finding: Finding | undefined): RoundEnd {
     const { name, entry } = planned
-    if (entry === undefined || finding === undefined || finding.verdict === 'interrupted')
+    if (
+      entry === undefined ||
+      finding === undefined ||
+      finding.verdict === 'interrupted' ||
+      finding instanceof RemoteConnection
+    )
       return { faults, note: shortfall ?? exclusion, exclusion, finding }
     const isSkipped = name === 'first-deployment' && finding.verdict === 'lost'
     const advice = [...(isSkipped ? [EARLIEST] : []), `If that cannot happen to your service, add: --ignore '${entry}'`]
@@ -184,6 +190,7 @@ export class RoundPlayer {
     if (verdict === 'stuck' && planned.entry !== undefined) return false
     if (['check-failed', 'not-tested', 'interrupted'].includes(verdict)) return false
     const outcome = await this.attempt(recover(service, verdict === 'stuck'))
+    if (outcome instanceof RemoteConnection) this.warn([outcome.message, ...outcome.details].join(' '))
     for (const { activity } of service.programs) activity.exits = []
     service.timeline.take()
     return outcome === true
