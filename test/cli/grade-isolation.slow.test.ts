@@ -137,6 +137,17 @@ test('a project that nothing can isolate is refused, and reaches everything with
   expect(connections.sort()).toEqual(['tcp', 'unix'])
 })
 
+test('a gradebook refuses such a project too, and takes the same flag', async ({ skip }) => {
+  skip(...withoutLinux)
+  write('roster.csv', 'number,name\n1000001,Ada\n')
+  const options = ['--roster', 'roster.csv', '--weights', 'project=1']
+  const env = { PATH: pathWith() }
+  write('class/ada/samsa-broker.json', '{ "run": "exit 1" }')
+  const grade = (...more: string[]) => samsa.start(['grade', 'class', ...options, ...more], env).ended
+  expect((await grade()).stderr).toContain('add --no-isolation')
+  expect((await grade('--no-isolation')).stderr).toContain('Running the programs of 1')
+})
+
 test('a right broker passes in the sandbox, also after a stage in which it has killed its test', async ({ skip }) => {
   skip(...withoutBubblewrap())
   write('ada/broker.mjs', nodeBroker())

@@ -68,7 +68,7 @@ async function reportsOn(
   scheme: Scheme,
   options: GradeOptions,
 ): Promise<readonly GradeReport[]> {
-  const { lang, seeds } = options
+  const { lang, seeds, isolation = true, allowRead = [] } = options
   const { weights } = scheme
   const own = [...weights.keys()].filter((name) => assignmentNamed(name) !== undefined)
   const names = weights.has(ASSIGNMENTS) ? scheme.assignments && [...scheme.assignments, ...own] : own
@@ -94,10 +94,11 @@ async function reportsOn(
     graded.push({ paths: lab, report: { ...report, rows, warnings: warningsOf(report, rows) } })
   }
   if (course.length > 0) {
-    const chosen = { lang, ...(names && { assignments: names }), ...(seeds && { seeds }) }
+    const chosen = { lang, isolation, ...(names && { assignments: names }), ...(seeds && { seeds }) }
     graded.push({ paths: course, report: await gradeCourse(course, chosen) })
   }
-  if (projects.length > 0) graded.push({ paths: projects, report: await gradeBrokers(projects, { lang }) })
+  if (projects.length > 0)
+    graded.push({ paths: projects, report: await gradeBrokers(projects, { lang, isolation, allowRead }) })
   return graded.map((each) => withoutOthersFiles(each, graded))
 }
 
