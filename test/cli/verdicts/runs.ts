@@ -94,7 +94,9 @@ export const withoutVerdict = [
   ...['init', 'properties --list', 'mutants --list', 'bench run --dry-run', 'bench capacity --dry-run'],
   ...['lab', 'course', 'course start', 'course exam', 'course lectures', 'course up', 'course broker --up'],
   ...['up', 'format', 'info', 'drop-setting', 'random-uuid', 'registry', 'mirror', 'produce', 'consume'],
-  ...['', ' list', ' show', ' create', ' settings', ' alter', ' delete'].map((name) => `topics${name}`),
+  ...['', ' list', ' show', ' create', ' settings', ' alter', ' delete', ' delete-records', ' elect'].map(
+    (name) => `topics${name}`,
+  ),
   ...['', ' list', ' show', ' reset', ' delete'].map((name) => `groups${name}`),
   ...['', ' list', ' show', ' hanging', ' abort'].map((name) => `transactions${name}`),
 ]
