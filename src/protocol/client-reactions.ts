@@ -364,6 +364,13 @@ const table = {
     POLICY_VIOLATION: 'fail',
   }),
   DeleteTopics: ofController({ ...ofTopicChange, UNKNOWN_TOPIC_OR_PARTITION: 'fail', TOPIC_DELETION_DISABLED: 'fail' }),
+  ElectLeaders: ofController({
+    CLUSTER_AUTHORIZATION_FAILED: 'fail',
+    UNKNOWN_TOPIC_OR_PARTITION: 'fail',
+    ELECTION_NOT_NEEDED: 'fail',
+    PREFERRED_LEADER_NOT_AVAILABLE: 'fail',
+    ELIGIBLE_LEADERS_NOT_AVAILABLE: 'fail',
+  }),
   CreatePartitions: ofController({
     ...ofTopicChange,
     UNKNOWN_TOPIC_OR_PARTITION: 'fail',

@@ -61,6 +61,10 @@ export class StandInLog {
     this.config = { maxMessageBytes: host.batchBytesMax, segmentBytes: 2 ** 30 }
   }
 
+  get damage(): { readonly from: number | undefined } {
+    return { from: this.isDamaged ? this.startOffset : undefined }
+  }
+
   get segments() {
     const positionOf = (offset: number) => {
       const from = bytesOf(this.replica.batches) - bytesOf(this.replica.batchesFrom(offset))

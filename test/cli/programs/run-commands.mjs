@@ -11,4 +11,6 @@ for (const args of JSON.parse(process.argv[2])) {
   process.stdout.write(`\v${process.exitCode}\f`)
   process.stderr.write('\f')
 }
+// These would restore the last command's exit code.
+process.removeAllListeners('exit')
 process.exitCode = 0

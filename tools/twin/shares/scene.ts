@@ -120,7 +120,10 @@ export class Scene {
   }
 }
 
-/** Leaves out error messages, addresses, and fields that are zero or empty. Sorts lists, which Kafka takes from hash maps. */
+/**
+ * Leaves out error messages, addresses, samsa's own tagged field, and fields that are zero or empty. Sorts lists, which Kafka takes from
+ * hash maps.
+ */
 function textOf(value: unknown): string {
   if (value instanceof Uint8Array) return batchOffsetsOf(value).join()
   if (Array.isArray(value))
@@ -132,7 +135,7 @@ function textOf(value: unknown): string {
   if ('firstOffset' in value) return Object.values(value).join(' ')
   const fields = Object.entries(value).flatMap(([name, field]) => {
     const text = textOf(field)
-    if (field === 0 || field === ZERO_UUID || /Message$|^(clientHost|host|port)$/.test(name)) return []
+    if (field === 0 || field === ZERO_UUID || /Message$|^(clientHost|host|port|progressEpoch)$/.test(name)) return []
     if (/errorCode$/i.test(name)) return `${name}=${errorName(field)}`
     return text !== '' || (name === 'assignment' && field !== null) ? `${name}=${text}` : []
   })

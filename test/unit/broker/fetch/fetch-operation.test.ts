@@ -64,6 +64,7 @@ function fetch(
     log,
     highWatermark: 10,
     readableEnd: () => readableEnd,
+    endOfRead: () => readableEnd,
     fetchProblem: () => problem,
     codeOfFailedRead: () => errorCode.KAFKA_STORAGE_ERROR,
     asLeader: { replicaInRack: () => undefined },

@@ -63,7 +63,7 @@ describe('S8: epochs', () => {
     expect(judge.broken).toEqual(['S8 monotone epochs: orders-0 accepted epoch 1 of producer 4 after 2'])
   })
 
-  test('of a producer may fall if all its batches were below the log start when the log was loaded', () => {
+  test('of a producer do not fall after a load either, even if all its batches were below the log start', () => {
     const judge = new Judge()
     judge.append(batch({ at: 0, producer: 4, producerEpoch: 2 }))
     judge.append(batch({ at: 1 }))
@@ -71,7 +71,7 @@ describe('S8: epochs', () => {
     judge.loaded(2, { startOffset: 1 })
     judge.broken.length = 0
     judge.append(batch({ at: 2, producer: 4, producerEpoch: 1 }))
-    expect(judge.broken).toEqual([])
+    expect(judge.broken).toEqual(['S8 monotone epochs: orders-0 accepted epoch 1 of producer 4 after 2'])
   })
 })
 

@@ -3,11 +3,14 @@ import { invariants } from '../../../../src/sim/invariants/table.ts'
 import { allRules } from '../../../../src/sim/mutants/rules.ts'
 import { mutantNamed, mutants } from '../../../../src/sim/mutants/table.ts'
 import { checkpointsFollowRecords } from '../../../../src/sim/programs/mirror/checkpoints-follow-records.ts'
+import { mirrorFencesPredecessors } from '../../../../src/sim/programs/mirror/fences-predecessors.ts'
 import * as mirror from '../../../../src/sim/programs/mirror/invariants.ts'
 import { checkpointsFollowOutput } from '../../../../src/sim/programs/processors/checkpoints-follow-output.ts'
+import { processorFencesPredecessors } from '../../../../src/sim/programs/processors/fences-predecessors.ts'
 import {
   OUTPUT_AT_LEAST_ONCE,
   OUTPUT_FOLLOWS,
+  OUTPUT_IS_NEWEST,
   OUTPUT_ONCE,
   TABLE_IS_FOLD,
 } from '../../../../src/sim/programs/processors/invariants.ts'
@@ -60,13 +63,16 @@ describe('mutants', () => {
     expect([mutant.source, mutant.fault].every((text) => text.length > 5)).toBe(true)
     const watched = invariants.map(({ name }) => name)
     watched.push(
-      ...[SERVICES_DO_NOT_THROW, TABLE_IS_FOLD, OUTPUT_AT_LEAST_ONCE, OUTPUT_ONCE, OUTPUT_FOLLOWS],
+      ...[SERVICES_DO_NOT_THROW, TABLE_IS_FOLD, OUTPUT_AT_LEAST_ONCE, OUTPUT_ONCE, OUTPUT_FOLLOWS, OUTPUT_IS_NEWEST],
       ...[CONSECUTIVE_VERSIONS, ONE_SCHEMA_PER_ID, ONLY_COMPATIBLE, REGISTRATIONS_STAY],
       'L2 everything is answered',
       'assertions of the broker hold',
       'the broker does not throw',
       ...[
         mirror.IN_ORDER,
+        mirror.ENDS_IN_ORDER,
+        mirrorFencesPredecessors.name,
+        processorFencesPredecessors.name,
         mirror.CATCHES_UP,
         mirror.NEVER_SKIPS,
         checkpointsFollowRecords.name,
