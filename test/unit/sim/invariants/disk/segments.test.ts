@@ -77,3 +77,55 @@ describe('a full disk', () => {
     expect(broker.violations).toHaveLength(1)
   })
 })
+
+describe('the indexes of a finished segment', () => {
+  const inspected = (index: Uint8Array, timeIndex: Uint8Array): readonly string[] => {
+    const broker = new TimedBroker({}, { 'index.interval.bytes': `${BYTES}` }, [indexesAreComplete])
+    broker.files.set(logName(orders, 0), concatenated(...[0, 1, 2].map((at) => batch({ at }))))
+    broker.files.set(logName(orders, 0, 'index'), index).set(logName(orders, 0, 'timeindex'), timeIndex)
+    for (const kind of ['log', 'index']) broker.files.set(logName(orders, 3, kind), new Uint8Array(0))
+    broker.model.applyInspection(1)
+    return broker.violations
+  }
+  const index = int32s(2, 2 * BYTES)
+  const timeIndex = int32s(0, 1002, 2)
+
+  test('have an entry after each interval, and no others', () => {
+    expect(inspected(index, timeIndex)).toEqual([])
+    expect(inspected(int32s(), timeIndex)).toEqual([expect.stringContaining('offset 2 is not indexed')])
+    expect(inspected(int32s(1, BYTES), timeIndex)).toEqual([expect.stringContaining('offset 1 is indexed')])
+  })
+
+  test('end with its highest timestamp', () => {
+    expect(inspected(index, int32s(0, 1001, 1))).toEqual([expect.stringContaining('but its highest timestamp is 1002')])
+  })
+})
+
+test.each([
+  [['a=1', 'b=1', 'a=2'], 2, undefined],
+  [['a=1', 'b=1', 'a=2'], 3, 'still has offset 0, which offset 2 replaces'],
+  [['a'], 1, 'the tombstone at 0 without a delete horizon'],
+])('a log with %j that is cleaned up to %i: %s', (records, endOffset, problem) => {
+  const broker = new TimedBroker({}, {}, [compactionRemoves])
+  const batches = records.map((one) => keyed(one))
+  for (const [at, bytes] of batches.entries()) assignOffsets(bytes, 0, at, 0)
+  broker.files.set(logName(orders, 0), concatenated(...batches))
+  broker.event({ type: 'LogCleaned', partition: orders, endOffset })
+  expect(broker.violations).toEqual(problem === undefined ? [] : [expect.stringContaining(problem)])
+})
+
+test.each([
+  [500, true, undefined],
+  [501, false, undefined],
+  [501, true, 'merges 1001 bytes into segment 0'],
+  [500, false, 'segments 0 and 5 are not merged'],
+])('segments of 500 and %i bytes, of at most 1000; merged: %s', (bytes, isMerged, problem) => {
+  const broker = new TimedBroker({ 'log.segment.bytes': '1000' }, {}, [compactionRemoves])
+  for (const [offset, size] of Object.entries({ 0: 500, 5: bytes, 9: 0 }))
+    broker.files.set(logName(orders, Number(offset)), new Uint8Array(size))
+  broker.event({ type: 'CleaningBegun', partition: orders, endOffset: 9, removesTombstones: true })
+  if (isMerged) broker.files.delete(logName(orders, 5))
+  broker.event({ type: 'SegmentsCleaned', partition: orders, baseOffset: 0, endOffset: isMerged ? 9 : 5 })
+  broker.event({ type: 'LogCleaned', partition: orders, endOffset: 9 })
+  expect(broker.violations).toEqual(problem === undefined ? [] : [expect.stringContaining(problem)])
+})
