@@ -16,7 +16,7 @@ import { anyOf, type Names } from './names.ts'
 const IRRELEVANT = anyOf(
   '(node|broker).id|(advertised.)?listeners|listener.*|*.listener.(name|names)|controller.quorum.bootstrap.servers|security.*',
   '(ssl|sasl|delegation|principal|authorizer|metric|metrics|kafka.metrics|telemetry|config.providers)(.*)?|super.users|allow.everyone.*',
-  '(metadata.)?log.(dir|dirs)|num.(io|network|recovery|replica).*|*.threads|socket.(send|receive|request|listen).*|*.buffer.(bytes|size)',
+  '(metadata.)?log.(dir|dirs)|num.(io|network|recovery|replica).*|*.threads|socket.(send|receive|listen).*|*.buffer.(bytes|size)',
   'queued.max.*|*.purgatory.*|(auto.create.topics|delete.topic).enable|compression.*|*.compression.codec|*.segment.bytes',
   'log.(roll|index|segment|cleaner).*|log.preallocate|*.retention.check.interval.ms|log.message.timestamp.type|metadata.(log|max).*',
   '(offsets.topic|transaction.state.log).num.partitions|share.*|group.(share|streams).*|(advertised.)?(host.name|port)',
@@ -32,14 +32,14 @@ const TOPIC_IRRELEVANT = anyOf(
 )
 /** A value above the default only refuses less, or forgets later. */
 const LIMITS = anyOf(
-  'message.max.bytes|max.message.bytes|(producer|transactional).id.expiration.ms|connections.max.idle.ms',
+  'message.max.bytes|max.message.bytes|socket.request.max.bytes|(producer|transactional).id.expiration.ms|connections.max.idle.ms',
 )
 
 const REASONS: readonly (readonly [Names, string, Reach?])[] = [
   [anyOf('broker.rack'), 'racks fail only if their number is given', { level: 'one' }],
   [anyOf('replica.selector.class'), 'consumers read from the leader', OF_GROUP],
   [
-    anyOf('message.max.bytes|max.message.bytes'),
+    anyOf('message.max.bytes|max.message.bytes|socket.request.max.bytes'),
     'all simulated records are small',
     { questions: ['lost', 'writesStop'] },
   ],

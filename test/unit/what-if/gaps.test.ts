@@ -58,6 +58,7 @@ test.for<[WhatIfSetup, readonly string[]]>([
   [{ settings: { 'producer.id.expiration.ms': 1000 } }, questions],
   [{ settings: { 'replica.lag.time.max.ms': 600_000 } }, questions],
   [{ settings: { 'offsets.retention.minutes': 1 } }, GROUP],
+  [{ settings: { 'socket.request.max.bytes': 100 } }, ['lost', 'writesStop']],
   [{ settings: { 'log.retention.bytes': 1000 } }, ['lost', 'skipped']],
   [
     { settings: { 'log.retention.hours': 2 }, workMs: 10_000, consumer: { 'max.poll.interval.ms': 900_000 } },
