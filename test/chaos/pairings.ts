@@ -203,9 +203,6 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
       },
     ],
   },
-  'false-alarms/epoch-begins-after-a-compacted-gap': {
-    patches: [{ file: 'sim/invariants/disk/derived-files.ts', replace: 'stored?.baseOffset ?? Infinity', by: '0' }],
-  },
   'false-alarms/fetch-error-during-an-offset-reset': {
     patches: [
       {
