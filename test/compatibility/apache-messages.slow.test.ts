@@ -20,6 +20,7 @@ import { shareRecords } from '../../src/protocol/share-records/table.ts'
 import { transactionLogKey, transactionLogValue } from '../../src/protocol/transaction-records.ts'
 import { apacheKafka, output } from '../support/processes/commands.ts'
 import { arbitraryMessage } from '../support/protocol/arbitrary-message.ts'
+import { isOwnField } from '../support/protocol/own-fields.ts'
 
 const program = fileURLToPath(new URL('programs/RoundTrip.java', import.meta.url))
 const SEED = 20_260_210
@@ -61,10 +62,10 @@ function samplesOf([name, schema]: readonly [string, Message]): readonly Sample[
   )
 }
 
-/** As Apache shows it: without the fields that the version lacks, and without tagged ones at their defaults. */
+/** As Apache shows it: without the fields that the version lacks, samsa's own ones, and tagged ones at their defaults. */
 function fieldsAsJson(fields: Fields, version: number, values: unknown): unknown {
   const shown = Object.entries(fields).flatMap(([name, field]): (readonly [string, unknown])[] => {
-    if (!hasVersion(field.versions, version)) return []
+    if (!hasVersion(field.versions, version) || isOwnField(field)) return []
     const value = asJson(field, version, (values as Record<string, unknown>)[name])
     const isAbsent = hasVersion(field.tagged, version) && same(value, asJson(field, version, field.default))
     if (isAbsent) return []

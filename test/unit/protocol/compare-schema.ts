@@ -9,8 +9,7 @@
 import type { Field, Fields, VersionRange } from '../../../src/protocol/field.ts'
 import { ANY_LATER, type Message, UNBOUNDED, type Versions, versionRange } from '../../../src/protocol/schema.ts'
 import { ZERO_UUID } from '../../../src/protocol/uuid.ts'
-
-const OWN_TAG_MIN = 10_000
+import { isOwnField } from '../../support/protocol/own-fields.ts'
 
 /** A field as Kafka defines it. */
 export interface OfficialField {
@@ -70,7 +69,7 @@ export function compareSchema(
     const visible = theirs.filter(({ versions: text }) => cut(rangeOf(text), scope) !== undefined)
     expect(
       `${path}: the order of fields`,
-      Object.keys(mine).filter((name) => (mine[name]!.tag ?? 0) < OWN_TAG_MIN),
+      Object.keys(mine).filter((name) => !isOwnField(mine[name]!)),
       visible.map(({ name }) => camelCase(name)),
     )
     for (const field of visible) {
