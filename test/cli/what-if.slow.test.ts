@@ -28,7 +28,8 @@ test('a harm within --fail-on fails, and has a remedy, a plan and a page', { tim
   expect(stdout).toMatch(/^Set enable.idempotence=true \(producer\).*\n +better: stored twice: not found/m)
   expect(stdout).toMatch(/^Not modelled: vendor.key /m)
   expect(code).toBe(10)
-  expect(read('junit.xml')).toContain('tests="7" failures="1" errors="0"')
+  // The unknown setting leaves the limit for lost records undecided.
+  expect(read('junit.xml')).toContain('tests="7" failures="1" errors="1"')
   const files = ['result.json', 'junit.xml', ...readdirSync(path('report')).map((name) => `report/${name}`)]
   expect([stdout, stderr, ...files.map(read)].some((text) => text.includes('Zebra71x'))).toBe(false)
   const { hash } = JSON.parse(read('result.json')).answers.storedTwice.finding.plan.failure
