@@ -143,22 +143,24 @@ export class UnfinishedWork {
     const other = later.find((step) => step.site === held.site && !this.#own.includes(step))
     const endUs = Math.min(...[next, other, done].map((step) => step?.atUs ?? Number.POSITIVE_INFINITY))
     const hasNewInput = later.some(({ kind, atUs }) => kind === 'receive' && atUs <= endUs && endUs - atUs < PROMPT_US)
-    const usualUs = longestWayToDone(this.#evidence.healthy, held)
-    const leastUs = usualUs < PROMPT_US ? WAIT_US_MIN.promptCommits : Math.max(2 * usualUs, WAIT_US_MIN.timedCommits)
+    const waysUs = waysToDone(this.#evidence.healthy, held)
+    // A busy machine delays some commits, and a timer delays most.
+    const isPrompt = (waysUs[waysUs.length >> 1] ?? 0) < PROMPT_US
+    const leastUs = Math.max(2 * (waysUs.at(-1) ?? 0), WAIT_US_MIN[isPrompt ? 'promptCommits' : 'timedCommits'])
     return !hasNewInput && endUs - held.atUs >= leastUs ? endUs - held.atUs : undefined
   }
 }
 
-/** The longest time from a step at this site to the next commit or response of its process. */
-function longestWayToDone(steps: readonly TrailStep[], { site, process }: TrailStep): number {
-  let longestUs = 0
+/** The times from a step at this site to the next commit or response of its process, ascending. */
+function waysToDone(steps: readonly TrailStep[], { site, process }: TrailStep): readonly number[] {
+  const waysUs: number[] = []
   let sinceUs: number | undefined
   for (const step of steps) {
     if (step.site === site) sinceUs ??= step.atUs
     else if (step.kind === 'done' && step.process === process && sinceUs !== undefined) {
-      longestUs = Math.max(longestUs, step.atUs - sinceUs)
+      waysUs.push(step.atUs - sinceUs)
       sinceUs = undefined
     }
   }
-  return longestUs
+  return waysUs.sort((a, b) => a - b)
 }
