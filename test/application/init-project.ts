@@ -20,6 +20,10 @@ export function init(...samples: string[]) {
   return writeFirstSimulation({ file: 'a.sim.mjs', samples: samples.map(givenSample) }, nodeHost())
 }
 
+export function initAll(sample: string) {
+  return writeFirstSimulation({ file: 'a.sim.mjs', samples: [givenSample(sample)], takesAll: true }, nodeHost())
+}
+
 export function textOfProject(): string {
   return simulationText(readProject(), { topics: [], hosts: [], deadLetters: [], inputs: {} }, 'a.sim.mjs')
 }

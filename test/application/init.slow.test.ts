@@ -8,7 +8,7 @@ import { writeTables } from '../../src/testing/simulated/init/prisma.ts'
 import { readProject } from '../../src/testing/simulated/init/project.ts'
 import { pathOfPackage } from '../support/applications/one-process.ts'
 import { withoutPostgres } from '../support/processes/postgres.ts'
-import { enterProject, init, textOfProject } from './init-project.ts'
+import { enterProject, init, initAll, textOfProject } from './init-project.ts'
 
 test('an empty table that is named like dead letters becomes one, and no other', async ({ skip }) => {
   skip(...withoutPostgres)
@@ -107,7 +107,7 @@ test('a relay gets rows after its own script has made the table, and programs th
     /^tidy.js.*nothing shows/,
     /^purge.js.*like a job/,
   ]
-  expect(await init('a.jsonl')).toEqual({
+  expect(await initAll('a.jsonl')).toEqual({
     size: expect.anything(),
     findings: expect.arrayContaining(lines.map((line) => expect.stringMatching(line))),
   })

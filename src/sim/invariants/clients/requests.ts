@@ -181,6 +181,8 @@ export const clientsFollowCoordinators = protocolRule<WeakMap<Client, Api>>('S50
   AttemptStarted(failed, { client, attempt: { api, broker } }) {
     const [call, ...others] = client.hasRole || SEQUENTIAL.includes(api) ? client.callsOf(api) : []
     if (call === undefined || others.length > 0 || !isExpected(api.name, errorCode.NOT_COORDINATOR)) return
+    // Any broker allocates a producer id. Only a transactional producer asks a coordinator for it.
+    if (api === apis.initProducerId && client.producer === undefined) return
     const last = call.attempts?.at(-1)
     const hasMoved = last && causeOf(last, 'find-coordinator', errorCode.NOT_COORDINATOR) !== undefined
     const isUnknown = call.lookup?.hasFailed || (hasMoved && client.coordinatorFoundUs < last.endedUs!)
