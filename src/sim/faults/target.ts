@@ -2,6 +2,7 @@
 
 import type { InterceptedRequest, Interception } from '../../broker/handlers/interceptor.ts'
 import type { FaultIn } from '../../faults/catalogue.ts'
+import type { BatchHeader } from '../../protocol/record-batch.ts'
 import type { SimulatedMachines } from '../devices/simulated-machines.ts'
 import type { LogRestorer } from './backup/log-restorer.ts'
 import type { MetadataRestorer } from './backup/metadata-restorer.ts'
@@ -21,6 +22,18 @@ export interface FaultEnvironment {
   readonly metadataRestorer?: MetadataRestorer
   readonly logRestorer?: LogRestorer
   readonly stranger?: Stranger
+  readonly replaceableBatches?: (node: number) => readonly ReplaceableBatch[]
+}
+
+/** A flushed batch that all other replicas have intact. */
+export interface ReplaceableBatch {
+  readonly header: BatchHeader
+  readonly file: string
+  readonly position: number
+  /** Whether another replica of its partition is damaged. */
+  readonly isDamagedElsewhere: boolean
+  /** Whether it is one of the last batches of its segment. */
+  readonly isNearEnd: boolean
 }
 
 /** The machine on which one fault is injected. */

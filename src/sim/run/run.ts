@@ -37,6 +37,7 @@ import type { Moment, Onlooker } from './onlooker.ts'
 import { OPERATOR, Operator } from './operator.ts'
 import { outsidersOf } from './outsiders.ts'
 import { QUORUM_OPERATOR, QuorumOperator } from './quorum-operator.ts'
+import { replaceableBatches } from './replaceable-batches.ts'
 import type { Server } from './server.ts'
 import { type RunContext, Site, type Where } from './site.ts'
 import { Spins } from './spins.ts'
@@ -135,6 +136,7 @@ export class Run implements RunContext {
       ...outsidersOf(this.machines, plan, rules, (node) => this.#byNode.get(node)!.site),
       victims: new Map(this.servers.map((server) => [server.id, server.process])),
       leader: () => site.model.quorum.lastLeader ?? plan.nodes[0]!.id,
+      replaceableBatches: (node) => replaceableBatches(this.machines, [...this.#byNode.keys()], node),
       hasOnlyRot: (partition) => site.model.lossWindows.hasOnlyRot(partition),
       mayLose: (nodes, cause, partition) =>
         this.sites.every(({ model }) => model.lossWindows.allows(nodes, cause, partition)),

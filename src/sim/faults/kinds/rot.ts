@@ -1,11 +1,8 @@
 /** Simulates damage at rest: bytes that change on a disk without a write. */
 
-import { CLEAN_SHUTDOWN_MARKER, META_PROPERTIES, RECOVERY_POINTS } from '../../../broker/log/directory/file-names.ts'
-import { offsetFileName } from '../../../broker/log/files.ts'
+import { CLEAN_SHUTDOWN_MARKER, META_PROPERTIES } from '../../../broker/log/directory/file-names.ts'
 import type { diskEntries } from '../../../faults/entries/disk.ts'
 import { METADATA_PARTITION } from '../../../protocol/constants.ts'
-import { DiskView } from '../../facts/disk-view.ts'
-import { identityOf, intactBatchesOn, offsetCheckpointOn, partitionsOn, segmentsOn } from '../../facts/log-files.ts'
 import type { Injectors } from '../fault-kind.ts'
 import type { Target } from '../target.ts'
 
@@ -16,9 +13,6 @@ const rottingFiles = [
   ...[`${METADATA_PARTITION}/0`, `${METADATA_PARTITION}/0`, '.checkpoint', 'quorum-state'],
   ...[META_PROPERTIES, CLEAN_SHUTDOWN_MARKER],
 ]
-
-/** A load reads the end of each segment, so damage to so many last batches is usually found at once. */
-const END_BATCHES = 3
 
 export const rotInjectors: Injectors<Pick<typeof diskEntries, 'rot' | 'damaged-batch'>> = {
   rot: {
@@ -49,7 +43,9 @@ export const rotInjectors: Injectors<Pick<typeof diskEntries, 'rot' | 'damaged-b
     }),
     isAllowed: (_strike, budget) => budget.takeDamagedBatches(),
     inject: ({ at, bytes, prefers }, target) => {
-      const shared = preferring(replaceableBatches(target), ({ isDamagedElsewhere }) => isDamagedElsewhere)
+      const all = target.replaceableBatches?.(target.node) ?? []
+      const allowed = all.filter(({ file }) => target.budget.allowsDamagedBatch(partitionOf(file)!))
+      const shared = preferring(allowed, ({ isDamagedElsewhere }) => isDamagedElsewhere)
       const markers = preferring(shared, ({ header }) => prefers === 'marker' && header.isControl)
       const batches = preferring(markers, ({ isNearEnd }) => prefers !== undefined && isNearEnd)
       const batch = batches[at % Math.max(1, batches.length)]
@@ -69,35 +65,6 @@ function flip(
 ): void {
   const { disk } = target.machines.node(target.node)
   for (let at = position; at < position + bytes; at++) if (disk.rot(file, at, bit)) target.victim().rotted(file, at)
-}
-
-/** The batches below a node's recovery points that every other replica has intact. A replica with damage has none. */
-function replaceableBatches({ machines, victims, node, budget }: Target) {
-  const own = new DiskView(machines.node(node).disk)
-  const others = [...victims.keys()].filter((id) => id !== node).map((id) => new DiskView(machines.node(id).disk))
-  const isDamaged = (disk: DiskView, name: string) =>
-    segmentsOn(disk, name).some(({ garbageBytes }) => garbageBytes > 0)
-  return partitionsOn(own).flatMap((name) => {
-    const replicas = others.filter((disk) => partitionsOn(disk).includes(name))
-    if (replicas.length === 0 || isDamaged(own, name) || !budget.allowsDamagedBatch(name)) return []
-    const flushedEnd = offsetCheckpointOn(own, RECOVERY_POINTS).get(name) ?? 0
-    const copies = replicas.map((disk) => intactBatchesOn(disk, name, 'log'))
-    const isDamagedElsewhere = replicas.some((disk) => isDamaged(disk, name))
-    return segmentsOn(own, name).flatMap(({ baseOffset, batches }) => {
-      const file = `${name}/${offsetFileName(baseOffset, 'log')}`
-      return batches
-        .map(({ header, position }, at) => ({
-          header,
-          position,
-          file,
-          isDamagedElsewhere,
-          isNearEnd: at >= batches.length - END_BATCHES,
-        }))
-        .filter(
-          (batch) => batch.header.lastOffset < flushedEnd && copies.every((intact) => intact.has(identityOf(batch))),
-        )
-    })
-  })
 }
 
 function preferring<T>(all: readonly T[], isPreferred: (one: T) => boolean): readonly T[] {
