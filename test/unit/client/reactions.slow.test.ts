@@ -3,6 +3,7 @@
 import { beforeAll, expect, test } from 'vitest'
 import { Client } from '../../../src/client/client.ts'
 import type { ClientOptions } from '../../../src/client/options.ts'
+import { electLeader } from '../../../src/client/topic-changes.ts'
 import type { ClientTraced } from '../../../src/client/trace.ts'
 import type { Transaction } from '../../../src/client/transactions/run-transaction.ts'
 import { BrokerCluster, CLIENT } from '../../../src/properties/fixtures/broker-cluster.ts'
@@ -82,6 +83,12 @@ const abortHanging: Use = async (client, transactionalId) => {
   })
 }
 
+const elect: Use = async (client) => {
+  const services = Client.openServices(client)
+  await electLeader(services, partitions[0]!, 'preferred')
+  services.connections.close()
+}
+
 const admin = (use: Use, ...sent: ClientApiName[]): Role => ({ name: 'an admin call', apis: sent, use })
 const acl = { principal: 'User:a', operation: 'Read', resourceType: 'Topic', resourceName: topic } as const
 
@@ -109,6 +116,7 @@ const roles: readonly Role[] = [
   admin((client) => client.createTopics([{ name: topic }]), 'CreateTopics'),
   admin((client, name) => client.deleteTopics([name]), 'DeleteTopics'),
   admin((client) => client.createPartitions(topic, 2), 'CreatePartitions'),
+  admin(elect, 'ElectLeaders'),
   admin((client) => client.setTopicConfigs(topic, { 'retention.ms': null }), 'IncrementalAlterConfigs'),
   admin((client) => client.describeTopicConfigs([topic]), 'DescribeConfigs'),
   admin((client, clientId) => client.setQuotas({ clientId }, { producer_byte_rate: null }), 'AlterClientQuotas'),
