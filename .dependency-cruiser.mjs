@@ -6,7 +6,7 @@ export const layers = [
   ['world'],
   ['compression', 'render'],
   ['protocol', 'real'],
-  ['wire', 'faults', 'verdicts'],
+  ['wire', 'faults', 'verdicts', 'search'],
   ['client', 'broker'],
   ['services'],
   ['workloads', 'cluster', 'record-files', 'project'],
@@ -72,6 +72,7 @@ const suites = [
 /** Everything else also runs in a browser. */
 const nodeAllowed = [
   'real',
+  'search',
   'services/metrics',
   'services/registry/node',
   'cluster',
