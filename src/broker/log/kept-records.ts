@@ -28,7 +28,7 @@ export class KeptRecords {
   #isReading = false
 
   /** `names` are those of the files in the directory. */
-  constructor(world: World, directory: string, names: Iterable<string> = []) {
+  constructor(world: World, directory: string, names: Iterable<string>) {
     this.#world = world
     this.#directory = directory
     this.#files = rangeFilesOf(names, 'kept')

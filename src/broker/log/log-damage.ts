@@ -5,13 +5,13 @@
 
 import { DiskError } from '../../world/disk.ts'
 import { asDiskError } from './files.ts'
-import { KeptRecords } from './kept-records.ts'
+import type { KeptRecords } from './kept-records.ts'
 import type { Doubt, LogParts } from './log-parts.ts'
 import type { OffsetRange } from './range-files.ts'
 import { describeDamage } from './segments/damage.ts'
 import { inspect } from './segments/inspection.ts'
 import type { Segment } from './segments/segment.ts'
-import { UndecidedOffsets } from './undecided-offsets.ts'
+import type { UndecidedOffsets } from './undecided-offsets.ts'
 
 export const DAMAGE_ADVICE = 'see "A damaged log" in docs/running/recovery.md'
 
@@ -31,8 +31,8 @@ export class LogDamage {
   constructor(parts: LogParts, startOffset: () => number) {
     this.#parts = parts
     this.#startOffset = startOffset
-    this.undecided = parts.undecided ?? new UndecidedOffsets(parts.world, parts.directory)
-    this.kept = parts.kept ?? new KeptRecords(parts.world, parts.directory)
+    this.undecided = parts.undecided
+    this.kept = parts.kept
     if (parts.doubt !== undefined) this.doubt(parts.doubt)
     this.report()
   }

@@ -42,9 +42,8 @@ export interface LogParts {
   /** Whether its offsets may have gaps, whatever its settings and the cleaner's checkpoint say. Default: false. */
   readonly mayHaveGaps?: boolean
   readonly doubt?: Doubt | undefined
-  /** What a load has found. Default: nothing. */
-  readonly undecided?: UndecidedOffsets
-  readonly kept?: KeptRecords
+  readonly undecided: UndecidedOffsets
+  readonly kept: KeptRecords
   /** Files written and not synced yet, for the first flush to sync and close. */
   readonly unsynced?: readonly DiskFile[]
   /** Called after a disk failure that makes the log directory unusable. */

@@ -18,7 +18,7 @@ export class UndecidedOffsets {
   #ranges: readonly RangeFile[]
 
   /** `names` are those of the files in the directory. */
-  constructor(world: World, directory: string, names: Iterable<string> = []) {
+  constructor(world: World, directory: string, names: Iterable<string>) {
     this.#world = world
     this.#directory = directory
     this.#written = this.#ranges = rangeFilesOf(names, 'undecided')

@@ -18,15 +18,13 @@ import type { LogConfig } from '../../config/topic-settings.ts'
 import { inSlices } from '../../delayed/slices.ts'
 import type { Observer } from '../../observe/observer.ts'
 import { Cleaner, type CleanerOptions } from '../cleaner/cleaner.ts'
+import { emptyLog, type LogSurroundings } from '../empty-log.ts'
 import { asDiskError, STRAY_ADVICE, syncDirectory, whenThereIsRoom } from '../files.ts'
-import { LeaderEpochs } from '../leader-epochs.ts'
-import { PartitionLog } from '../partition-log.ts'
-import { ProducerState } from '../producers/producer-state.ts'
+import type { PartitionLog } from '../partition-log.ts'
 import type { LoadOptions } from '../recovery/load-options.ts'
 import { loadLog } from '../recovery/log-loader.ts'
 import type { Room } from '../room/room.ts'
 import type { LogRules } from '../rules.ts'
-import { Segment } from '../segments/segment.ts'
 import { readMarker, removeMarker, writeMarker } from './clean-shutdown.ts'
 import { takeDirectory } from './directory-lock.ts'
 import { withSuffix } from './file-names.ts'
@@ -196,16 +194,10 @@ export class LogDirectory {
 
   /** Loads the log in an existing directory. The checkpoints know nothing of the metadata log, so its caller gives those offsets. */
   async load(directory: string, config: LogConfig, known: KnownOfLog = {}): Promise<PartitionLog> {
-    const { world, observer, rules } = this.#options
     const checkpointed = this.#checkpoints.of(directory)
     const log = await loadLog({
-      world,
-      observer,
-      rules,
-      directory,
+      ...this.#surroundingsOf(directory),
       config,
-      onFailed: (error) => this.fail(error),
-      checkpoint: (done, sufficient) => this.#checkpointFor(directory, sufficient, done),
       isClean: this.#isClean && directory !== METADATA_PARTITION,
       ...checkpointed,
       ...known,
@@ -223,36 +215,32 @@ export class LogDirectory {
    * @throws {DiskError} without leaving a file open. The directory may remain, and the next attempt uses it.
    */
   create(directory: string, topicId: Uuid, config: LogConfig): PartitionLog {
-    const { world, observer, rules, room } = this.#options
+    const { world, room } = this.#options
     assert(!this.isTaken(directory), 'a partition has one log')
     if (directory !== METADATA_PARTITION) room?.admit(directory)
     this.#makeDirectory(directory)
     const metadata = writeTopicId(world, directory, topicId)
-    let segment: Segment
+    let log: PartitionLog
     try {
-      segment = new Segment(world, directory, 0, config)
+      log = emptyLog({ ...this.#surroundingsOf(directory), config, unsynced: [metadata] })
     } catch (error) {
       metadata.close()
       throw error
     }
-    const log = new PartitionLog({
+    this.#unfinished.delete(this.keyOf(directory))
+    return this.#hold(log)
+  }
+
+  #surroundingsOf(directory: string): Omit<LogSurroundings, 'config'> {
+    const { world, observer, rules } = this.#options
+    return {
       world,
       observer,
       rules,
       directory,
-      config,
-      segments: [segment],
-      startOffset: 0,
-      cleanedTo: 0,
-      producers: new ProducerState(rules),
-      epochs: new LeaderEpochs(),
-      isDurable: false,
-      unsynced: [metadata],
       onFailed: (error) => this.fail(error),
       checkpoint: (done, sufficient) => this.#checkpointFor(directory, sufficient, done),
-    })
-    this.#unfinished.delete(this.keyOf(directory))
-    return this.#hold(log)
+    }
   }
 
   #makeDirectory(directory: string): void {

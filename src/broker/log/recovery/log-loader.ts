@@ -3,7 +3,8 @@
  *
  * After a clean shutdown, everything is trusted. Otherwise every segment that reaches past the recovery point is
  * recovered. The log ends at the first torn batch, or at a gap that a power loss has left. The rest is removed,
- * durably and before any append, so that a later crash cannot bring it back; its valid batches stay in `.stray` files. A loaded log is durable to its end.
+ * durably and before any append, so that a later crash cannot bring it back; its valid batches stay in `.stray`
+ * files. A loaded log is durable to its end.
  *
  * What a power loss cannot explain is damage, and nothing is removed because of it: the log keeps its later batches, its start and
  * its end (`segments/survey.ts`, `lost-records.ts`).

@@ -2,7 +2,8 @@
  * Verifies every batch of a segment, and goes on after damage. It changes nothing.
  *
  * An invalid batch is _damage_ if it was flushed, if one wrong byte explains it, or if it is complete and no zeros in it look
- * like lost sectors. Otherwise it may be a torn write, and the survey ends there. No checksum covers a batch's base offset, length and magic, so they are judged by the batches around it.
+ * like lost sectors. Otherwise it may be a torn write, and the survey ends there. No checksum covers a batch's base offset, length and
+ * magic, so they are judged by the batches around it.
  */
 
 import {
