@@ -7,11 +7,14 @@ import { callApi } from './api-call.ts'
 import { failureOfCode, type Outcome } from './outcomes.ts'
 import type { Services } from './services.ts'
 
-/** Asks any broker for a producer id that nobody else has. */
-export function newProducerId(services: Services): Promise<Outcome<number>> {
+/** Asks any broker for a producer id that nobody else has. Its epoch is 0. */
+export function newProducerId(
+  services: Services,
+  timeoutMs = services.settings.defaultApiTimeoutMs,
+): Promise<Outcome<number>> {
   const body = { transactionalId: null, transactionTimeoutMs: services.settings.requestTimeoutMs }
   return promised(services.world.promises, (done) => {
-    const call = { api: apis.initProducerId, body }
+    const call = { api: apis.initProducerId, body, timeoutMs }
     callApi(services, { ...call, isFinal: ({ errorCode: code }) => !isRetriable(code) }, (failure, response) => {
       if (response === undefined) return done(undefined, failure!)
       const { errorCode: code, producerId: value } = response

@@ -5,6 +5,7 @@
  */
 
 import { type ApiCall, callApi } from '../../../client/api-call.ts'
+import { newProducerId } from '../../../client/new-producer-id.ts'
 import { afterIndefinite, clientFailure, failureOfCode, type Outcome } from '../../../client/outcomes.ts'
 import type { Services } from '../../../client/services.ts'
 import { apis } from '../../../protocol/apis.ts'
@@ -43,12 +44,8 @@ export class BatchProducer {
   }
 
   /** A producer id that nobody else has; its epoch is 0. */
-  async newProducerId(deadline: Deadline): Promise<Outcome<number>> {
-    const { connections, settings } = this.#services
-    const body = { transactionalId: null, transactionTimeoutMs: settings.requestTimeoutMs }
-    const call = { api: apis.initProducerId, body, pickNode: () => connections.pickNode(), timeoutMs: deadline.leftMs }
-    const outcome = await this.#call(call, (response) => response.errorCode)
-    return outcome.kind === 'ok' ? { kind: 'ok', value: outcome.value.producerId } : outcome
+  newProducerId(deadline: Deadline): Promise<Outcome<number>> {
+    return newProducerId(this.#services, deadline.leftMs)
   }
 
   /** Appends all records or none. Returns the offset after them. */
