@@ -6,9 +6,9 @@
  * damaged broker becomes the leader wherever it is in sync, and clients that do not verify checksums read. A control trial without damage
  * comes first for each way of stopping. Takes about half an hour.
  *
- * Fails if an acknowledged record loses its last intact copy or leaves the log of an undamaged broker, if a client gets a wrong result,
- * or if a bug ends a broker. Refused starts and clusters that do not heal by themselves are only counted. So is the one truncation that
- * Kafka's guarantee allows (`damage/unflushed-loss.ts`), but those records must stay in some file too.
+ * Fails if an acknowledged record loses its last intact copy or leaves the log of an undamaged broker, if a client gets a wrong result
+ * or waits without an error, or if a bug ends a broker. Refused starts and clusters that do not heal by themselves are only counted. So is
+ * the one truncation that Kafka's guarantee allows (`damage/unflushed-loss.ts`), but those records must stay in some file too.
  *
  * A seed fixes the damages and the order of the kills and starts, but the brokers' own files differ a little in each preparation. So
  * the prepared files are kept after a failure, and the command that repeats it names them.

@@ -9,7 +9,13 @@ import type { Uuid } from '../../../src/protocol/uuid.ts'
 import { nativeCodecs } from '../../../src/real/codecs.ts'
 import { type AbortedTransaction, consume } from '../../../tools/soak/damage/consumer.ts'
 import type { Damage } from '../../../tools/soak/damage/damages.ts'
-import { describeMissing, missingRecords, recordsWithoutCopy, wrongReading } from '../../../tools/soak/damage/judge.ts'
+import {
+  describeMissing,
+  isStall,
+  missingRecords,
+  recordsWithoutCopy,
+  wrongReading,
+} from '../../../tools/soak/damage/judge.ts'
 import { type Entry, type Ledger, OFFSETS_TOPIC } from '../../../tools/soak/damage/ledger.ts'
 import { chooseSteps } from '../../../tools/soak/damage/steps.ts'
 import { unflushedLossOf } from '../../../tools/soak/damage/unflushed-loss.ts'
@@ -54,6 +60,13 @@ describe('the judge of readers', () => {
     const reading = consume(1, Buffer.concat([first, aborted, marker, last]), abortedList)
     expect(reading.records.map(({ offset }) => offset)).toEqual([1, 4, 5])
     expect(wrongReading(entries, reading)).toBeUndefined()
+  })
+
+  test('takes an empty response for a stall only if it holds back a record that the leader knows to be committed', () => {
+    const ledger = { topics: { a: entries }, internal: { a: [entry(7)] } } as unknown as Ledger
+    expect(isStall(ledger, 'a', 2, 8)).toBe(true)
+    expect(isStall(ledger, 'a', 2, 7)).toBe(false)
+    expect(isStall(ledger, 'a', 6, 8)).toBe(false)
   })
 
   test('takes a malformed batch for an error, not for a wrong record', () => {

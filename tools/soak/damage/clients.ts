@@ -3,7 +3,7 @@
 import { apis } from '../../../src/protocol/apis.ts'
 import { errorName } from '../../../src/protocol/errors.ts'
 import { consume } from './consumer.ts'
-import { type Reading, wrongReading } from './judge.ts'
+import { isStall, type Reading, wrongReading } from './judge.ts'
 import { type Entry, type Ledger, OFFSETS_TOPIC } from './ledger.ts'
 import { Patience } from './patience.ts'
 import type { Requests } from './requests.ts'
@@ -21,6 +21,8 @@ export interface Experience {
   /** Wrong results that show a log to end earlier than it did: an offset that is used again, or an older committed offset. */
   readonly regressed: Map<string, string>
   readonly unreadable: Map<string, string>
+  /** A leader that had committed the whole log gave a reader neither its next record nor an error. */
+  readonly stalled: Map<string, string>
   readonly unwritable: Set<string>
   /** The topics in which records that DeleteRecords had removed were read again. */
   readonly undeleted: Set<string>
@@ -31,6 +33,7 @@ export class Clients {
     wrong: new Map(),
     regressed: new Map(),
     unreadable: new Map(),
+    stalled: new Map(),
     unwritable: new Set(),
     undeleted: new Set(),
   }
@@ -111,6 +114,8 @@ export class Clients {
     if (answer?.errorCode !== 0) return `${failureOf(answer)} at offset ${fetchOffset}`
     const reading = consume(fetchOffset, answer.records ?? new Uint8Array(), answer.abortedTransactions ?? [])
     this.#judge(topic, `from offset ${fetchOffset}`, reading)
+    if (!answer.records?.length && isStall(this.#ledger, topic, fetchOffset, answer.highWatermark))
+      this.experience.stalled.set(topic, `a reader got neither records nor an error at offset ${fetchOffset}`)
     const isDeleted = (entry: Entry): boolean =>
       entry.state === 'deleted' && entry.offset === reading.records[0]?.offset
     if (this.#ledger.topics[topic]!.some(isDeleted)) this.experience.undeleted.add(topic)

@@ -79,6 +79,17 @@ export function wrongReading(entries: readonly Entry[], { from, to, records }: R
   return skipped.length > 0 ? `silently skipped ${describeOffsets(skipped)}` : undefined
 }
 
+/** Whether an empty response holds back a committed record, although the high watermark is past all that was acknowledged. */
+export function isStall({ topics, internal }: Ledger, topic: string, from: number, highWatermark: number): boolean {
+  const entries = topics[topic]!
+  const isAllCommitted = [...entries, ...(internal[topic] ?? [])].every(({ offset }) => offset < highWatermark)
+  return (
+    isAllCommitted &&
+    entries.find(({ offset, state }) => state === 'open' || (state === 'committed' && offset >= from))?.state ===
+      'committed'
+  )
+}
+
 export function isSame(one: LogRecord, other: LogRecord | undefined): boolean {
   if (other === undefined || one.offset !== other.offset || one.timestamp !== other.timestamp) return false
   return one.key === other.key && one.value === other.value && one.headers.join('\n') === other.headers.join('\n')

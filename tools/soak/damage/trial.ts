@@ -24,7 +24,7 @@ export interface Trial {
   readonly steps: readonly Step[]
 }
 
-export interface Outcome extends Omit<Experience, 'regressed'> {
+export interface Outcome extends Omit<Experience, 'regressed' | 'stalled'> {
   /** The acknowledged records of which the damage has left no intact copy. */
   readonly destroyed: readonly string[]
   /** The other acknowledged records that are in no file of any node at the end. */
@@ -132,7 +132,7 @@ async function useCluster(trial: Trial, nodes: Nodes, requests: Requests, { pati
 function lossesOf(
   { prepared, damages, steps }: Trial,
   nodes: Nodes,
-  { wrong, regressed }: Experience,
+  { wrong, regressed, stalled }: Experience,
 ): Pick<Outcome, 'lost' | 'unflushed' | 'unrepaired' | 'wrong'> {
   const killed = [...STOPS[prepared.stop].killed, ...steps.filter(({ act }) => act === 'kill').map(({ id }) => id)]
   const losses = damages.flatMap((damage): UnflushedLoss[] => {
@@ -146,7 +146,11 @@ function lossesOf(
     IDS.filter((id) => damages.some(({ node }) => node === id) === isDamaged).flatMap((id) =>
       missingRecords(prepared.ledger, nodes.directoryOf(id), counts).map((text) => `node ${id}, ${text}`),
     )
-  const regressions = [...regressed].map(([topic, text]) => ({ topic, text, isAllowed: isUnflushed(topic, Infinity) }))
+  const regressions = [...regressed, ...stalled].map(([topic, text]) => ({
+    topic,
+    text,
+    isAllowed: isUnflushed(topic, Infinity),
+  }))
   return {
     lost: missing(false, (topic, offset) => !isUnflushed(topic, offset)),
     unflushed: [
