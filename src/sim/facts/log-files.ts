@@ -53,6 +53,22 @@ export function batchesOn(disk: DiskView, partition: string, offset = 0, skipsDa
   return found
 }
 
+/** The last valid batch before a byte of the segment with this base offset, and the first one after it. They may be in other segments. */
+export function batchesAround(
+  disk: DiskView,
+  partition: string,
+  base: number,
+  position: number,
+): [before: Batch | undefined, after: Batch | undefined] {
+  const placed = segmentsOn(disk, partition).flatMap(({ baseOffset, batches, afterGarbage }) =>
+    [...batches, ...afterGarbage].map((batch) => ({ batch, order: baseOffset - base })),
+  )
+  return [
+    placed.findLast(({ batch, order }) => (order || batch.position + batch.bytes.length - position) <= 0)?.batch,
+    placed.find(({ batch, order }) => (order || batch.position - position) > 0)?.batch,
+  ]
+}
+
 /** The identities of the valid batches in a partition's files with these extensions, including those after damage. */
 export function intactBatchesOn(disk: DiskView, partition: string, ...extensions: readonly string[]): Set<string> {
   const files = extensions.flatMap((extension) => disk.withExtension(partition, extension))

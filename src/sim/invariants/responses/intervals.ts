@@ -4,6 +4,7 @@
  */
 
 import { apis } from '../../../protocol/apis.ts'
+import { ISOLATION_LEVEL } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { type Uuid, ZERO_UUID } from '../../../protocol/uuid.ts'
 import type { ApiName, OnWire, RequestFact, ResponseFact } from '../../facts/facts.ts'
@@ -23,6 +24,7 @@ interface Address {
   readonly index: number
   /** Default: −1, none. */
   readonly currentLeaderEpoch?: number
+  readonly fetchOffset?: number
 }
 
 /** A replica when the request was sent. Since then its offsets have only grown. */
@@ -138,10 +140,17 @@ export function checkRouted<Name extends ApiName, Entry extends Address, Result 
   return refusals.length > 0 ? checkCode(what, result.errorCode, refusals) : check(asked as Served<Name, Entry>, result)
 }
 
-/** Whether a read has gone to a damaged replica that no other could replace, as far as its broker knew. */
+/**
+ * Whether a read has met damage in a replica that no other could replace, as far as its broker knew. The outcome of a transaction may
+ * be in any later batch, and a search by time may need any batch.
+ */
 function isLastAndDamaged<Name extends ApiName>({ model, fact, before, states, entry }: Asked<Name>): boolean {
   const isRead = fact.request.api.key === apis.fetch.key || fact.request.api.key === apis.listOffsets.key
-  if (!isRead || before === undefined || !model.node(fact.node).rot.isInFilesOf(before.replica.name)) return false
+  if (!isRead || before === undefined) return false
+  const { isolationLevel } = (fact as ResponseFact<'Fetch' | 'ListOffsets'>).request.body
+  const { fetchOffset } = entry
+  const to = isolationLevel === ISOLATION_LEVEL.read_committed ? Infinity : (fetchOffset ?? Infinity)
+  if (!model.node(fact.node).rot.isAtOffsets(before.replica.name, fetchOffset ?? 0, to)) return false
   return states.some(
     (state) => !hasOtherCandidate(state.partition(identityIn(state, entry)[0], entry.index), fact.node),
   )

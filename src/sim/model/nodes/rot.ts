@@ -7,6 +7,7 @@ import { RECOVERY_POINTS } from '../../../broker/log/directory/file-names.ts'
 import { parseOffsetFileName } from '../../../broker/log/files.ts'
 import { METADATA_PARTITION } from '../../../protocol/constants.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
+import { batchesAround } from '../../facts/log-files.ts'
 
 interface Flip {
   /** Empty for a file at the top of the log directory. */
@@ -40,7 +41,18 @@ export class Rot {
 
   /** Like `reaches`, but only while the file has the flipped bit, or no start has dealt with it. Default: any log. */
   isInFilesOf(log?: string): boolean {
-    return this.#flips.some((flip) => isAbout(flip, log) && (flip.load !== 'over' || this.#isOnDisk(flip)))
+    return this.#flips.some((flip) => this.#isInFiles(flip, log))
+  }
+
+  /** Like `isInFilesOf`, for a reader that needs the offsets `[from, to]`. A flip in a segment reaches only the batches next to it. */
+  isAtOffsets(log: string, from: number, to: number): boolean {
+    return this.#flips.some((flip) => {
+      if (!this.#isInFiles(flip, log)) return false
+      const { kind, offset } = parseOffsetFileName(flip.file) ?? {}
+      if (kind !== 'log') return true
+      const [before, after] = batchesAround(this.#disk(), log, offset!, flip.position)
+      return (before?.header.baseOffset ?? 0) <= to && from <= (after?.header.lastOffset ?? Infinity)
+    })
   }
 
   /** Whether a bit has flipped in this file at the top of the log directory, and no start has been completed since. */
@@ -93,6 +105,10 @@ export class Rot {
 
   applyWipe(): void {
     this.#flips = []
+  }
+
+  #isInFiles(flip: Flip, log: string | undefined): boolean {
+    return isAbout(flip, log) && (flip.load !== 'over' || this.#isOnDisk(flip))
   }
 
   #isOnDisk({ directory, file, position, value }: Flip): boolean {
