@@ -5,15 +5,10 @@
  * give the shards different kinds of plans, because the kind of a plan depends on the remainder of its seed.
  */
 
+import type { Shard } from '../search/shard.ts'
 import { assert } from '../world/assert.ts'
 import { addCounts, byName, CampaignHash, type CampaignTotals } from './campaign-fold.ts'
 import { Histogram } from './histogram.ts'
-
-/** Shard `index` of `count`, counted from 1. */
-export interface Shard {
-  readonly index: number
-  readonly count: number
-}
 
 /** Seeds `[from, from + seeds)`. */
 export interface SeedRange {

@@ -1,6 +1,6 @@
 /** The exit codes of all commands. */
 
-import type { ViolationKind } from '../sim/run/verdict.ts'
+import type { FindingKind } from '../search/result.ts'
 
 export const ExitCode = {
   /** Success; no violation was found. */
@@ -26,9 +26,9 @@ export type ExitCode = (typeof ExitCode)[keyof typeof ExitCode]
  * The exit code for a set of violations. Simulator bugs and nondeterminism take precedence, because they cast doubt on
  * all other results.
  */
-export function exitCodeFor(kinds: readonly ViolationKind[], differences = 0): ExitCode {
+export function exitCodeFor(kinds: readonly FindingKind[]): ExitCode {
   if (kinds.includes('simulator')) return ExitCode.simulatorBug
-  if (differences > 0) return ExitCode.runsDiffer
+  if (kinds.includes('determinism')) return ExitCode.runsDiffer
   if (kinds.includes('safety')) return ExitCode.promiseBroken
   return kinds.includes('liveness') ? ExitCode.noProgress : ExitCode.ok
 }

@@ -3,8 +3,6 @@
  * list, so they cannot disagree. What only one product knows stays in its own JSON and page.
  */
 
-import type { Annotation } from '../render/annotations.ts'
-
 export type Verdict = 'passed' | 'failed' | 'incomplete' | 'interrupted'
 
 export interface SearchResult {
@@ -24,7 +22,13 @@ export interface SearchResult {
 
 export type Case = Check | Finding | Gap
 
-export type Remark = Omit<Annotation, 'level'>
+/** The text of an annotation. */
+export interface Remark {
+  readonly title: string
+  readonly lines: readonly string[]
+  /** GitHub takes the path from the root of the repository. */
+  readonly at?: { readonly file: string; readonly line: number } | undefined
+}
 
 /** A check that held, or that did not apply. */
 interface Check {
@@ -46,10 +50,13 @@ interface Problem extends Omit<Check, 'outcome'> {
   readonly annotation?: Remark | null
 }
 
+/** `simulator` is a bug in samsa itself, and `determinism` is a difference between two runs of one plan. */
+export type FindingKind = 'safety' | 'liveness' | 'determinism' | 'simulator'
+
 export interface Finding extends Problem {
   readonly outcome: 'failed'
-  /** `simulator` is a bug in samsa itself, and `determinism` is a difference between two runs of one plan. */
-  readonly kind: 'safety' | 'liveness' | 'determinism' | 'simulator'
+  /** It decides the exit code. Undefined if this case only shows where another finding arose. */
+  readonly kind: FindingKind | undefined
 }
 
 /** A reason why the absence of findings is no pass. */

@@ -75,7 +75,7 @@ test.for([
   await shard(2, 'other.json')
   expect((await run('merge', 'first.json', 'same.json')).code).toBe(0)
   const refused = await run('merge', 'first.json', 'other.json')
-  expect(refused).toMatchObject({ code: 64, stderr: expect.stringContaining('ran different code of --extension') })
+  expect(refused).toMatchObject({ code: 64, stderr: expect.stringContaining('for the code of --extension') })
 })
 
 test.for([

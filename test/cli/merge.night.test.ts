@@ -1,4 +1,4 @@
-/** Real shards in separate processes. `test/unit/cli/campaign/merge.test.ts` covers the files that are refused. */
+/** Real shards in separate processes. `test/unit/cli/search/merge.test.ts` covers the files that are refused. */
 
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'

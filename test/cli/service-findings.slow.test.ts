@@ -95,7 +95,7 @@ test('shards try each cell once, and a merge takes only all shards of one test',
   const { code, stdout } = await start(['merge', second, first, '--strict'], { GITHUB_ACTIONS: 'true' }).ended
   expect(code, stdout).toBe(10)
   expect(stdout).toContain(ENTRY)
-  expect(stdout).toMatch(/Tried 2 of 2 faults.*^::error title=samsa%3A LOST/ms)
+  expect(stdout).toMatch(/^::error title=samsa%3A LOST.*Tried 2 of 2 faults/ms)
   expect(await run('merge', ...fixed, '--strict')).toMatchObject({
     code: 0,
     stdout: expect.stringContaining('PASSED 2 of 2'),
@@ -103,5 +103,5 @@ test('shards try each cell once, and a merge takes only all shards of one test',
   const refused = (problem: string) => ({ code: 64, stderr: expect.stringContaining(problem) })
   expect(await run('merge', first)).toMatchObject(refused('shard 2/2 is missing'))
   expect(await run('merge', first, first, second)).toMatchObject(refused('given twice'))
-  expect(await run('merge', first, fixed[1])).toMatchObject(refused('different tests'))
+  expect(await run('merge', first, fixed[1])).toMatchObject(refused('different runs'))
 })

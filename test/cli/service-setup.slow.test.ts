@@ -100,7 +100,7 @@ test('a trial does not wait for a table that is missing, and points to the setup
   edit('shop.cjs', (text) => text.replace('FROM products', 'FROM absent').replace('.catch(console.error)', ''))
   edit('test.yaml', (text) => `# setup: [tables.sql]\n${text.replace('false', 'true')}      SHOP_REGION: north\n`)
   expect((await attempt()).stdout).toMatch(
-    /remove the # before setup in .*, line 1\.\nNOT TESTED: db SELECT absent fails every time/,
+    /remove the # before setup in .*, line 1\.\nINCOMPLETE: NOT TESTED: db SELECT absent fails every time/,
   )
 })
 

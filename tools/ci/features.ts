@@ -21,10 +21,7 @@ export const features: Features = {
   'samsa properties': ['cli/properties: holds for the correct broker', 'cli/properties: a planted bug is caught'],
   'samsa chaos': ['README: --twice', 'README: chaos --mutant'],
   'samsa replay': ['cli/replay: a plan in a file is the run of its seed', 'cli/replay: a file that is not a plan'],
-  'samsa merge': [
-    'unit/cli/campaign/merge: exits with 0 like the campaign',
-    'unit/cli/campaign/merge: a shard is missing',
-  ],
+  'samsa merge': ['unit/cli/search/merge: exits with 0 like the campaign', 'unit/cli/search/merge: a shard is missing'],
   'samsa mutants': ['cli/mutants: hunts one mutant', 'cli/usage: ["mutants"'],
   'samsa bench': ['cli/bench: a figure for each point', 'cli/bench: nobody listens'],
   'samsa bench run': ['cli/bench: bench run', 'cli/bench-run: count as lost'],

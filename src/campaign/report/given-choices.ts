@@ -2,7 +2,7 @@
 
 import { counted } from '../../render/figures.ts'
 import { escapeHtml } from '../../render/html.ts'
-import type { JunitCase } from '../../render/junit.ts'
+import type { Case } from '../../search/result.ts'
 import type { ChaosReport } from '../../sim/report/chaos-report.ts'
 import { type LeftOut, leftOutBy } from '../../sim/swarm/given/left-out.ts'
 
@@ -31,7 +31,7 @@ export function givenJson({ given }: Given): object | undefined {
 }
 
 /** A skipped case for each guarantee that is left out. */
-export function leftOutCases({ given }: Given): readonly JunitCase[] {
+export function leftOutCases({ given }: Given): readonly Case[] {
   return leftOutBy(given?.settings ?? {}).map((each) => ({
     name: each.guarantee,
     outcome: 'skipped',

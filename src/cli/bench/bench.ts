@@ -34,11 +34,11 @@ import { ExitCode } from '../exit-codes.ts'
 import type { Outputs } from '../outputs/outputs.ts'
 import { type OutputPaths, prepareOutputs } from '../outputs/prepare-outputs.ts'
 import { Interruption } from '../process/interruption.ts'
+import { startDisplay } from '../search/progress.ts'
 import { clientChoice } from './client-choice.ts'
 import { withClientConfigs } from './client-configs.ts'
 import { microChoice } from './micro-benchmarks.ts'
 import { type BenchOptions, defaultReportFolder } from './options.ts'
-import { startBenchProgress } from './progress.ts'
 import { sweepChoice } from './sweep-choice.ts'
 import { printWorkloadRuns, workloadChoice } from './workload.ts'
 
@@ -148,14 +148,29 @@ async function withProgress<T>(measure: (watcher: BenchWatcher) => Promise<T>): 
   // The default action of these signals would skip the exit handlers and leave the child processes running.
   const end = (): void => process.exit(ExitCode.interrupted)
   process.on('SIGTERM', end).on('SIGHUP', end)
-  const progress = startBenchProgress({ stream: process.stderr, nowMs: () => performance.now() })
+  let latest = { done: 0, total: 0, label: 'starting' }
+  const text = (elapsedMs: number) => progressText(latest, elapsedMs)
+  const display = startDisplay({ total: 1, stream: process.stderr, nowMs: () => performance.now(), text })
+  const progress = (done: number, total: number, label: string): void => {
+    latest = { done, total, label }
+    display.update(done / total)
+  }
   try {
-    return await measure({ progress: progress.update, isInterrupted: () => interruption.wasAsked })
+    return await measure({ progress, isInterrupted: () => interruption.wasAsked })
   } catch (error) {
     throw operatingFailure(`the benchmark could not be run: ${messageOf(error)}`, error)
   } finally {
-    progress.stop()
+    display.stop()
     process.off('SIGTERM', end).off('SIGHUP', end)
     interruption.dispose()
   }
+}
+
+/** Assumes that the remaining runs take as long as the finished ones. */
+function progressText(
+  { done, total, label }: { done: number; total: number; label: string },
+  elapsedMs: number,
+): string {
+  const left = done === 0 ? '' : `, about ${duration((elapsedMs / done) * (total - done))} left`
+  return total === 0 ? label : `${done} of ${total} runs${left}, ${label}`
 }

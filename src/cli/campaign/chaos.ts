@@ -5,32 +5,31 @@
  */
 
 import { FAILURE_FILES } from '../../campaign/report/campaign-files.ts'
-import { chaosJson } from '../../campaign/report/chaos-json.ts'
 import { cellsFrom, SEEDS_DEFAULT } from '../../campaign/seed-choice.ts'
-import { type Shard, seedsOfShard } from '../../campaign/shards.ts'
+import { seedsOfShard } from '../../campaign/shards.ts'
 import { applicationOf } from '../../campaign/simulator.ts'
+import type { Shard } from '../../search/shard.ts'
 import type { Provenance } from '../../sim/report/chaos-report.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { checkAddsToRun, ownMutants } from '../extension-option.ts'
 import { knownMutant } from '../known-mutant.ts'
 import type { Outputs } from '../outputs/outputs.ts'
 import { prepareOutputs } from '../outputs/prepare-outputs.ts'
-import { annotate, exitCodeOf, print, publish, reportFolder } from './publish.ts'
+import { print } from '../process/standard-output.ts'
+import { publish } from '../search/publish.ts'
+import { campaignPublication, reportFolder } from './publication.ts'
 import { type ChaosOptions, seedsOfAllShards } from './running/bounds.ts'
 import { campaignIn, campaignReport, withPlans } from './running/campaign-report.ts'
-import { withShard } from './shard-file.ts'
+import { storedShard } from './shards.ts'
 
 /** Runs the command and returns its exit code. */
 export async function chaos(options: ChaosOptions, provenance: Provenance): Promise<ExitCode> {
   if (options.shard !== undefined) return await runShard(options, options.shard, provenance)
   const { mutant, outputs } = prepare(options)
   const { report, printedSeeds } = await campaignReport(options, mutant, provenance)
-  await publish(report, chaosJson(report), { ...options, printedSeeds }, outputs)
-  annotate(report)
-  return outputs.exitCode(exitCodeOf(report))
+  return await publish(campaignPublication(report, options, printedSeeds), options, outputs)
 }
 
-/** A shard writes no annotations, because `samsa merge` writes one for each cause. */
 async function runShard(options: ChaosOptions, shard: Shard, provenance: Provenance): Promise<ExitCode> {
   const given = seedsOfAllShards(options, shard)
   const own = { ...options, ...seedsOfShard(given, shard) }
@@ -52,8 +51,8 @@ async function runShard(options: ChaosOptions, shard: Shard, provenance: Provena
   const { twice, wallMs, wasInterrupted, shrunk, furtherShrunk } = report
   const campaign = { ...whole, mutant, topology, twice }
   const result = { ...shard, campaign, totals, runHashes, wallMs, wasInterrupted, shrunk, furtherShrunk }
-  await publish(report, withShard(chaosJson(report), result), { ...options, printedSeeds }, outputs)
-  return outputs.exitCode(exitCodeOf(report))
+  const publication = campaignPublication(report, options, printedSeeds)
+  return await publish({ ...publication, shard: storedShard(result) }, options, outputs)
 }
 
 /** Checks the options and introduces the mutant. Its name is null for the correct broker. */

@@ -1,16 +1,16 @@
 /** The commands and options of the simulator: `init`, `chaos`, `merge`, `replay`, `mutants` and `demo`. Each is loaded when it is run. */
 
-import { availableParallelism } from 'node:os'
 import { type Command, Option } from 'commander'
 import { BROKERS_MAX, CONTROLLERS_MAX } from '../../sim/swarm/nodes.ts'
 import type { ExitCode } from '../exit-codes.ts'
-import { integerIn, keyValue, positiveMinutes, shardOfCount } from '../option-values.ts'
+import { integerIn, keyValue, positiveMinutes } from '../option-values.ts'
 import { provenanceOf } from '../provenance.ts'
+import { addOutputOptions, jobsOption, shardOption } from '../search/options.ts'
+import type { MergeOptions } from '../search/shard-kind.ts'
 import { repeated } from '../service/edge-values.ts'
 import { addServiceOptions, testsService } from '../service/options.ts'
 import type { DemoOptions } from './demo.ts'
 import type { InitOptions } from './init.ts'
-import type { MergeOptions } from './merge.ts'
 import type { MutantsOptions } from './mutants.ts'
 import type { ReplayOptions } from './replay.ts'
 import type { ChaosOptions } from './running/bounds.ts'
@@ -19,7 +19,6 @@ type Done = (code: ExitCode) => void
 
 const count = integerIn(1, 1_000_000_000)
 const seed = integerIn(0, Number.MAX_SAFE_INTEGER - 1_000_000_000)
-const jobs = integerIn(1, 256)
 
 const CONFIG = 'give every plan the broker settings of a Kafka server.properties file'
 const SET = "give every plan this broker setting, by Kafka's name; may be repeated"
@@ -86,10 +85,8 @@ export function addChaos(program: Command, argv: readonly string[], done: Done):
       '--faults <kinds>',
       'inject only these kinds of faults, or the groups process, network, disk, operator or none, separated by commas',
     )
-    .option('--shard <i/n>', 'run only the i-th of n parts of the seeds or rounds, for "samsa merge"', shardOfCount)
-    .option('--json <file>', 'write the result as JSON')
-    .option('--junit <file>', 'write the result as JUnit XML')
-    .option('--report <dir>', 'the folder of the report (default: a folder in reports/chaos)')
+    .addOption(shardOption('seeds or rounds'))
+  addOutputOptions(command, 'a folder in reports/chaos')
   addServiceOptions(command).action(async () => {
     // The default holds only for a command that may be incomplete, which its plan decides.
     if (command.getOptionValueSource('time') === 'default')
@@ -104,7 +101,7 @@ export function addChaos(program: Command, argv: readonly string[], done: Done):
 }
 
 export function addMerge(program: Command, argv: readonly string[], done: Done): void {
-  program
+  const command = program
     .command('merge')
     .description('combine the shards of a campaign, of the properties or of a benchmark into one result')
     .argument(
@@ -114,13 +111,12 @@ export function addMerge(program: Command, argv: readonly string[], done: Done):
     .option('--strict', 'nothing may stay untried or unjudged; for CI')
     .addOption(allowIncompleteOption())
     .option('--verbose', 'also print the table of sites, and every warning')
-    .option('--json <file>', 'write the result as JSON')
-    .option('--junit <file>', 'write the result as JUnit XML')
-    .option('--report <dir>', 'the folder of the report (default: a folder in reports/chaos)')
-    .action(async (files: readonly string[], options: MergeOptions) => {
-      const { merge } = await import('./merge.ts')
+  addOutputOptions(command, 'a folder in reports/chaos').action(
+    async (files: readonly string[], options: MergeOptions) => {
+      const { merge } = await import('../search/merge.ts')
       done(await merge(files, options, provenanceOf(argv)))
-    })
+    },
+  )
 }
 
 export function addReplay(program: Command, done: Done): void {
@@ -190,8 +186,4 @@ export function addDemo(program: Command, argv: readonly string[], done: Done): 
 function allowIncompleteOption(): Option {
   const description = 'for a service: exit with 0 although a fault stays untried or an effect unjudged'
   return new Option('--allow-incomplete', description).conflicts('strict')
-}
-
-export function jobsOption(description: string): Option {
-  return new Option('--jobs <n>', description).argParser(jobs).default(availableParallelism(), 'one for each core')
 }

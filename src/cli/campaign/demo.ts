@@ -9,8 +9,10 @@ import { fileURLToPath } from 'node:url'
 import type { HuntOutcome } from '../../campaign/hunt.ts'
 import { realSimulator } from '../../campaign/real-simulator.ts'
 import { campaignFiles, FAILURE_FILES } from '../../campaign/report/campaign-files.ts'
+import { campaignResult } from '../../campaign/report/search-result.ts'
 import { sizeLine, summaryLine, verdictLines } from '../../campaign/report/tally.ts'
 import { openWorkPool } from '../../campaign/workers/open-work-pool.ts'
+import { PAGE_FILE } from '../../real/outputs/report-files.ts'
 import { samsaCommand } from '../../real/samsa-command.ts'
 import { counted } from '../../render/figures.ts'
 import { acknowledgedRecordsSurvive } from '../../sim/invariants/records/acknowledged-records-survive.ts'
@@ -21,9 +23,11 @@ import { storyLines } from '../../sim/report/story.ts'
 import { ExitCode } from '../exit-codes.ts'
 import type { Outputs } from '../outputs/outputs.ts'
 import { prepareOutputs } from '../outputs/prepare-outputs.ts'
+import { print } from '../process/standard-output.ts'
 import { properties } from '../properties/properties.ts'
+import { exitCodeOf, publish } from '../search/publish.ts'
 import { chaosReport, shrunkFailure } from './chaos-report.ts'
-import { exitCodeOf, print, printPage, printReport, reportFolder, titleOf } from './publish.ts'
+import { campaignPublication, titleOf, watchLines } from './publication.ts'
 import { campaignReport } from './running/campaign-report.ts'
 
 export interface DemoOptions {
@@ -61,13 +65,11 @@ export async function demo(options: DemoOptions, provenance: Provenance): Promis
   print('')
   print(`${part + 1}. The broker without that bug, under the same kinds of faults.`)
   const { report } = await campaignReport({ ...options, from: FIRST_SEED }, null, provenance)
-  if (exitCodeOf(report) !== ExitCode.ok) {
-    printReport(report)
-    printPage(await write(outputs, reportFolder({}, report), report))
-    return exitCodeOf(report)
-  }
+  if (exitCodeOf(campaignResult(report)) !== ExitCode.ok)
+    return await publish(campaignPublication(report, {}), {}, outputs)
   for (const line of [...verdictLines(report), sizeLine(report), summaryLine(report), '']) print(line)
-  printPage(await write(outputs, FOLDER, hunted, report))
+  const places = await write(outputs, FOLDER, hunted, report)
+  for (const line of [...watchLines(places), `Report: ${places[PAGE_FILE]}`]) print(line)
   const samsa = samsaCommand()
   print(`Next, check a whole guarantee: ${samsa} properties ordering`)
   print(`Simulate your own service: ${samsa} chaos --app FILE\nOr start a real broker: ${samsa} up`)

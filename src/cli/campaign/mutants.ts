@@ -26,10 +26,10 @@ import type { Outputs } from '../outputs/outputs.ts'
 import { prepareOutputs } from '../outputs/prepare-outputs.ts'
 import { withFailure } from '../plan-file.ts'
 import { Interruption } from '../process/interruption.ts'
+import { print } from '../process/standard-output.ts'
 import { checkSimulated } from './application/application-option.ts'
 import { matrixLines } from './mutants-matrix.ts'
 import { topologyOf } from './plan-options.ts'
-import { print } from './publish.ts'
 
 export interface MutantsOptions extends ExtensionOptions {
   /** The maximum number of seeds for each mutant, starting at seed 1. */

@@ -2,7 +2,7 @@
 
 import type { CampaignProgress } from '../../campaign/campaign.ts'
 import { counted, grouped } from '../../render/figures.ts'
-import { type DisplayOptions, type ProgressDisplay, startDisplay } from '../process/progress-display.ts'
+import { type DisplayOptions, type ProgressDisplay, startDisplay } from '../search/progress.ts'
 
 export interface Progress extends Omit<ProgressDisplay, 'update'> {
   update(state: CampaignProgress): void

@@ -25,10 +25,10 @@ import { parseJson } from '../json-text.ts'
 import { knownMutant } from '../known-mutant.ts'
 import { prepareOutputs } from '../outputs/prepare-outputs.ts'
 import { planInFile, withMutant } from '../plan-file.ts'
+import { print } from '../process/standard-output.ts'
 import { checkSimulated, rehearsedAlone, withApplicationFound } from './application/application-option.ts'
 import { movedPlan, noProofLine } from './application/moved-faults.ts'
 import { brokerPlansOf, type PlanOptions, seedOptions, topologyOf } from './plan-options.ts'
-import { print } from './publish.ts'
 import { search, searchJson, searchLines } from './replay-search.ts'
 
 export interface ReplayOptions extends PlanOptions {

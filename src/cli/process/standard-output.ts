@@ -28,6 +28,11 @@ class StandardOutput {
 
 export const standardOutput = new StandardOutput()
 
+/** One line on standard output. */
+export function print(line: string): void {
+  process.stdout.write(`${line}\n`)
+}
+
 /** A parent that uses a socket as the pipe resets it if it leaves bytes unread. */
 function isBrokenPipe({ code }: NodeJS.ErrnoException): boolean {
   return code === 'EPIPE' || code === 'ECONNRESET'

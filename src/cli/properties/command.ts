@@ -1,14 +1,14 @@
 /** The options of `samsa properties`. The command itself is loaded when it is run. */
 
 import { type Command, Option } from 'commander'
-import { jobsOption } from '../campaign/commands.ts'
 import type { ExitCode } from '../exit-codes.ts'
-import { integerIn, secondsUpTo, shardOfCount } from '../option-values.ts'
+import { integerIn, secondsUpTo } from '../option-values.ts'
 import { provenanceOf } from '../provenance.ts'
+import { addOutputOptions, jobsOption, shardOption } from '../search/options.ts'
 import type { PropertiesOptions } from './properties.ts'
 
 export function addProperties(program: Command, argv: readonly string[], done: (code: ExitCode) => void): void {
-  program
+  const command = program
     .command('properties')
     .description('check ordering, durability, rebalances and other guarantees, on each part and on a whole cluster')
     .argument(
@@ -35,12 +35,11 @@ export function addProperties(program: Command, argv: readonly string[], done: (
     .option('--no-shrink', 'print only what happened, and the command that repeats it')
     .option('--list', 'print the properties with their guarantees and parts, and run nothing')
     .addOption(jobsOption('number of parallel rounds'))
-    .option('--shard <i/n>', 'run only the i-th of n parts of the rounds, for "samsa merge"', shardOfCount)
-    .option('--json <file>', 'write the result as JSON')
-    .option('--junit <file>', 'write the result as JUnit XML')
-    .option('--report <dir>', 'the folder of the report (default: a folder in reports/properties)')
-    .action(async (selection: readonly string[], options: PropertiesOptions) => {
+    .addOption(shardOption('rounds'))
+  addOutputOptions(command, 'a folder in reports/properties').action(
+    async (selection: readonly string[], options: PropertiesOptions) => {
       const { properties } = await import('./properties.ts')
       done(await properties(selection, options, provenanceOf(argv)))
-    })
+    },
+  )
 }

@@ -1,23 +1,24 @@
 /** `samsa properties`: checks the selected properties or one shard of them, and writes the report. */
 
 import { FAILURE_FILES } from '../../campaign/report/campaign-files.ts'
-import type { Shard } from '../../campaign/shards.ts'
 import type { Description } from '../../properties/harness/property.ts'
-import { propertiesJson } from '../../properties/report/json.ts'
 import type { SearchChoice } from '../../properties/report/properties-report.ts'
 import { shardsMax } from '../../properties/runner/search.ts'
 import { printable } from '../../render/printable.ts'
+import type { Shard } from '../../search/shard.ts'
 import type { Provenance } from '../../sim/report/chaos-report.ts'
-import { type OutputOptions, print } from '../campaign/publish.ts'
 import { wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
 import { type ExtensionOptions, extensionIn, ownMutants } from '../extension-option.ts'
 import { knownMutant } from '../known-mutant.ts'
 import { prepareOutputs } from '../outputs/prepare-outputs.ts'
-import { defaultFolder, publish } from './publish.ts'
+import { print } from '../process/standard-output.ts'
+import type { OutputOptions } from '../search/options.ts'
+import { publish } from '../search/publish.ts'
+import { defaultFolder, propertiesPublication } from './publication.ts'
 import { runSearch } from './run-search.ts'
 import { availableProperties, leftOutOf, selectedProperties } from './selected-properties.ts'
-import { withShard } from './shards.ts'
+import { storedShard } from './shards.ts'
 
 export interface PropertiesOptions extends OutputOptions, ExtensionOptions {
   /** In seconds. */
@@ -54,8 +55,11 @@ export async function properties(
   if (mutant !== undefined) print(printable(`The planted bug: ${mutant.story} (${mutant.source})`))
   if (leftOut.length > 0) print(printable(`Not selected from ${own?.file}: ${leftOut.join(', ')}.`))
   const report = await runSearch({ choice, properties: selected, shard, jobs, shrinks: shrink, provenance })
-  const json = propertiesJson(report)
-  return publish(report, shard === undefined ? json : withShard(json, report, shard), options, outputs)
+  return await publish(
+    { ...propertiesPublication(report), shard: shard && storedShard(report, shard) },
+    options,
+    outputs,
+  )
 }
 
 function list(selected: readonly Description[], { json, junit, report }: OutputOptions): ExitCode {

@@ -1,6 +1,5 @@
 /** Runs the rounds of `samsa properties` in workers, and shrinks the failures. It prints only the header and the progress. */
 
-import type { Shard } from '../../campaign/shards.ts'
 import { type Description, guarantees } from '../../properties/harness/property.ts'
 import type { PropertiesReport, SearchChoice } from '../../properties/report/properties-report.ts'
 import { propertyCount, summaryOf } from '../../properties/report/verdict.ts'
@@ -12,10 +11,11 @@ import { openRoundPool, type RoundPool } from '../../properties/runner/round-poo
 import { search } from '../../properties/runner/search.ts'
 import { samsaCommand } from '../../real/samsa-command.ts'
 import { counted, duration } from '../../render/figures.ts'
+import type { Shard } from '../../search/shard.ts'
 import type { Provenance } from '../../sim/report/chaos-report.ts'
-import { print } from '../campaign/publish.ts'
 import { Interruption } from '../process/interruption.ts'
-import { startDisplay } from '../process/progress-display.ts'
+import { print } from '../process/standard-output.ts'
+import { startDisplay } from '../search/progress.ts'
 import { refusal } from '../user-files.ts'
 
 export interface SearchRun {

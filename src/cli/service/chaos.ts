@@ -8,15 +8,16 @@ import { asTyped } from '../../real/shell.ts'
 import type { Audience } from '../../testing/live/rounds/playing/audience.ts'
 import type { ServiceTest } from '../../testing/live/rounds/service-test.ts'
 import { testService } from '../../testing/live/rounds/test-service.ts'
-import type { OutputOptions } from '../campaign/publish.ts'
 import { operatingFailure } from '../command-error.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { prepareOutputs } from '../outputs/prepare-outputs.ts'
 import { Interruption } from '../process/interruption.ts'
 import { CONSOLE_SIGNALS } from '../process/stop-requests.ts'
 import { provenanceOf } from '../provenance.ts'
+import type { OutputOptions } from '../search/options.ts'
+import { publish } from '../search/publish.ts'
 import type { ServiceOptions } from './options.ts'
-import { publish } from './publish.ts'
+import { servicePublication } from './publication.ts'
 import { repeatCommand } from './repeat-command.ts'
 import { LOG_FILE, ServiceLog } from './service-log.ts'
 import { testOfFile } from './services-file.ts'
@@ -32,8 +33,8 @@ export async function chaos(command: Command, argv: readonly string[]): Promise<
     : testOfFile(options.services, command))
   learnSecrets(test)
   const suffix = test.shard === undefined ? '' : `-shard-${test.shard.index}-of-${test.shard.count}`
-  const { report = `reports/chaos/service-${test.inputs[0] ?? test.outputs[0] ?? 'requests'}${suffix}` } = options
-  const outputs = prepareOutputs(options, { defaultReport: report, reportParts: [LOG_FILE] })
+  const defaultReport = `reports/chaos/service-${test.inputs[0] ?? test.outputs[0] ?? 'requests'}${suffix}`
+  const outputs = prepareOutputs(options, { defaultReport, reportParts: [LOG_FILE] })
   const terminal = new Terminal(options.verbose)
   const commands = test.programs.map(
     ({ name, command: words }) =>
@@ -50,14 +51,15 @@ export async function chaos(command: Command, argv: readonly string[]): Promise<
   })
   const result = { ...secrets.hideInData(judged), verdict: judged.verdict }
   const shard = test.shard && shardOf(test, test.shard, result)
-  return publish(result, {
-    options: { ...options, report, allowIncomplete: test.allowsIncomplete },
-    outputs,
+  const { allowsIncomplete } = test
+  const publication = servicePublication(result, {
+    defaultReport,
+    allowsIncomplete,
     provenance: provenanceOf(argv),
-    terminal,
+    printed: terminal,
     log,
-    shard,
   })
+  return await publish({ ...publication, shard }, options, outputs)
 }
 
 /** Learns the secrets in the `.env` files that the test's commands may load by themselves, so that their output is masked. */

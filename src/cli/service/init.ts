@@ -15,14 +15,15 @@ import { describeSample } from '../../record-files/samples.ts'
 import { printable } from '../../render/printable.ts'
 import { type FirstServices, firstServices } from '../../testing/live/init/first-services.ts'
 import { summaryLines } from '../../testing/live/rounds/report/result-summary.ts'
+import { serviceResult } from '../../testing/live/rounds/report/search-result.ts'
 import type { ServiceTest } from '../../testing/live/rounds/service-test.ts'
 import { tryService } from '../../testing/live/rounds/test-service.ts'
 import { messageOf } from '../../world/message-of.ts'
 import { CommandError, wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
+import { exitCodeOf } from '../search/publish.ts'
 import { asUsage, readTextFile } from '../text-file.ts'
 import { interruptibly, learnSecrets } from './chaos.ts'
-import { exitCodes } from './publish.ts'
 import { testOfFile } from './services-file.ts'
 import { Terminal } from './terminal.ts'
 
@@ -91,7 +92,7 @@ async function tried(test: ServiceTest, command: string, again: string): Promise
   const lines = summaryLines({ ...secrets.hideInData(trial), verdict: trial.verdict }, '', terminal)
   for (const line of lines.filter((each) => each !== '')) terminal.onNotice(line)
   if (trial.verdict !== 'interrupted') say('After the change, run:', [again])
-  return exitCodes[trial.verdict]
+  return exitCodeOf(serviceResult(trial, again))
 }
 
 function say(heading: string, lines: readonly string[]): void {

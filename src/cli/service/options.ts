@@ -1,9 +1,9 @@
 /** The options of `samsa chaos -- COMMAND`, and the choice between that and the simulator. */
 
 import { type Command, InvalidArgumentError, Option } from 'commander'
-import type { Shard } from '../../campaign/shards.ts'
 import type { ExportFormat } from '../../record-files/exports/formats.ts'
 import { FORMATS } from '../../record-files/exports/formats.ts'
+import type { Shard } from '../../search/shard.ts'
 import { isRoundName, roundNames } from '../../testing/live/rounds/round-names.ts'
 import type { AllowedRemotes, Dependency, Route } from '../../testing/live/rounds/service-test.ts'
 import { isFindingId } from '../../verdicts/findings/finding-id.ts'

@@ -6,7 +6,7 @@ import { PrintedFindings } from '../../testing/live/rounds/report/printed-findin
 import type { Printed } from '../../testing/live/rounds/report/result-summary.ts'
 import { roundLine } from '../../testing/live/rounds/report/result-text.ts'
 import type { RoundFailure, RoundResult } from '../../testing/live/rounds/service-test.ts'
-import { print } from '../campaign/publish.ts'
+import { print } from '../process/standard-output.ts'
 
 export class Terminal implements Printed {
   readonly findings = new PrintedFindings()

@@ -5,25 +5,27 @@ import { planText } from '../../campaign/plan-text.ts'
 import { failurePage } from '../../campaign/report/campaign-files.ts'
 import { isLabBuilt } from '../../campaign/report/lab-file.ts'
 import { whatIf } from '../../campaign/what-if.ts'
-import { findingPlanFile, PAGE_FILE, type ReportFiles, reportFiles } from '../../real/outputs/report-files.ts'
+import { findingPlanFile, type ReportFiles, reportFiles } from '../../real/outputs/report-files.ts'
 import { samsaCommand } from '../../real/samsa-command.ts'
 import { asTyped } from '../../real/shell.ts'
 import { counted } from '../../render/figures.ts'
 import { printable } from '../../render/printable.ts'
+import { type Case, isProblem, verdictLine, verdictOf } from '../../search/result.ts'
 import { type Question, questions } from '../../sim/plan/what-if.ts'
 import { type Part, WhatIfError, type WhatIfOptions, type WhatIfSetup } from '../../what-if/options.ts'
-import { casesOf, type FailOn, resultJunit } from '../../what-if/report/gate.ts'
+import { casesOf, type FailOn, whatIfResult } from '../../what-if/report/gate.ts'
 import { resultPage } from '../../what-if/report/page.ts'
 import { type FindingPlaces, resultText } from '../../what-if/report/text.ts'
 import type { WhatIfResult } from '../../what-if/result.ts'
-import { print } from '../campaign/publish.ts'
 import { wrongUsage } from '../command-error.ts'
 import { valuesOf } from '../configuration/configured.ts'
 import { literalHint } from '../configuration/value-hints.ts'
 import { ExitCode } from '../exit-codes.ts'
 import type { BootstrapOptions } from '../kafka/connection.ts'
 import { prepareOutputs } from '../outputs/prepare-outputs.ts'
-import { startDisplay } from '../process/progress-display.ts'
+import { print } from '../process/standard-output.ts'
+import { startDisplay } from '../search/progress.ts'
+import { type Publication, publish } from '../search/publish.ts'
 import { filesIn, merged, type SettingFlags, type SettingsByPart, settingsIn } from './given-settings.ts'
 import { type RunningSetup, readRunningSetup } from './running-cluster.ts'
 
@@ -83,21 +85,32 @@ export async function whatIfCommand(flags: WhatIfFlags): Promise<ExitCode> {
     page: isLabBuilt() ? (question) => join(folder, findingPage(question)) : undefined,
   }
   const cases = casesOf(result, failOn, places)
-  outputs.writeJson(json, result)
-  outputs.write(junit, () => resultJunit(result, cases, performance.now() - startedMs))
-  const written = outputs.writeReport(folder, filesOf(result, places))
-  process.stdout.write(resultText(result, places))
-  print(`\nReport: ${written[PAGE_FILE]}`)
-  const refused = cases.filter(({ outcome }) => outcome === 'failure' || outcome === 'error')
-  for (const { name, outcome, message, lines } of refused) {
-    const limit = `--fail-on ${name}:${failOn[name as Question]}`
-    print(printable(outcome === 'failure' ? `FAILED: ${limit}: ${message}` : `UNDECIDED: ${limit}: ${lines![0]}`))
+  const publication: Publication = {
+    result: whatIfResult(result, cases, performance.now() - startedMs),
+    json: result,
+    defaultReport: DEFAULT_REPORT,
+    files: (stored) => filesOf(result, places, stored),
+    lines: ({ paths }) => [
+      resultText(result, places),
+      ...paths,
+      ...(flags.failOn === undefined ? [] : gateLines(cases, failOn, result)),
+    ],
   }
-  if (refused.some(({ outcome }) => outcome === 'error') && result.settings.some(({ use }) => use === 'notModelled'))
-    print('To decide without a setting that you know to be harmless, override it with its default or an empty value.')
-  if (flags.failOn !== undefined && refused.length === 0) print('PASSED: nothing was found within --fail-on')
-  if (refused.some(({ outcome }) => outcome === 'failure')) return ExitCode.promiseBroken
-  return outputs.exitCode(refused.length > 0 ? ExitCode.failed : ExitCode.ok)
+  return await publish(publication, flags, outputs)
+}
+
+function gateLines(cases: readonly Case[], failOn: FailOn, { settings }: WhatIfResult): readonly string[] {
+  const verdict = verdictOf({ cases })
+  const lines = cases.filter(isProblem).map(({ name, outcome, message, lines }) => {
+    const limit = `--fail-on ${name}:${failOn[name as Question]}`
+    return printable(outcome === 'failed' ? `FAILED: ${limit}: ${message}` : `UNDECIDED: ${limit}: ${lines![0]}`)
+  })
+  if (cases.some(({ outcome }) => outcome === 'incomplete') && settings.some(({ use }) => use === 'notModelled'))
+    lines.push(
+      'To decide without a setting that you know to be harmless, override it with its default or an empty value.',
+    )
+  const unless = verdict === 'passed' ? '' : ', but not every limit is decided'
+  return verdict === 'failed' ? lines : [...lines, verdictLine(verdict, `nothing was found within --fail-on${unless}`)]
 }
 
 /** The names whose values hold for the whole cluster: those of `--set`, unless it describes one role, and the cluster's dynamic ones. */
@@ -136,9 +149,10 @@ async function search(options: WhatIfOptions, settings: SettingsByPart): Promise
   let progress = { stage: 'healthy', runs: 0 }
   const text = () => `${counted(progress.runs, 'run')}; now: ${progress.stage}`
   const display = startDisplay({ total, stream: process.stderr, nowMs: () => performance.now(), text })
-  // A part of a search answers nothing, but the terminal must get its cursor back.
+  // The terminal must get its cursor back.
   const quit = (): void => {
     display.stop()
+    print(verdictLine('interrupted', 'a part of this search answers nothing.'))
     process.exit(ExitCode.interrupted)
   }
   process.once('SIGINT', quit)
@@ -167,7 +181,7 @@ async function search(options: WhatIfOptions, settings: SettingsByPart): Promise
 }
 
 /** The files of a question without a finding are removed, if an earlier report left them. */
-function filesOf(result: WhatIfResult, places: FindingPlaces): ReportFiles {
+function filesOf(result: WhatIfResult, places: FindingPlaces, json: object): ReportFiles {
   const page = places.page && findingPage
   const ofFindings = questions.flatMap((question) => {
     const plan = result.answers[question].finding?.plan
@@ -176,5 +190,5 @@ function filesOf(result: WhatIfResult, places: FindingPlaces): ReportFiles {
       [findingPage(question), plan && page && (() => failurePage(plan))],
     ]
   })
-  return { ...reportFiles(() => resultPage(result, { ...places, page }), result), ...Object.fromEntries(ofFindings) }
+  return { ...reportFiles(() => resultPage(result, { ...places, page }), json), ...Object.fromEntries(ofFindings) }
 }

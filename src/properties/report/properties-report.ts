@@ -1,7 +1,7 @@
 /** The data of a run of `samsa properties`, from which the terminal output, the JSON, the JUnit file and the page are made. */
 
-import type { Shard } from '../../campaign/shards.ts'
 import { asTyped } from '../../real/shell.ts'
+import type { Shard } from '../../search/shard.ts'
 import type { PlannedExtension } from '../../sim/plan/plan.ts'
 import type { Provenance } from '../../sim/report/chaos-report.ts'
 import type { Guarantee } from '../harness/property.ts'

@@ -5,8 +5,8 @@
  * A round that hangs, or whose worker dies, is a failure of its property.
  */
 
-import type { Shard } from '../../campaign/shards.ts'
 import { EndlessLoop } from '../../campaign/workers/endless-loop.ts'
+import type { Shard } from '../../search/shard.ts'
 import { messageOf } from '../../world/message-of.ts'
 import type { Description } from '../harness/property.ts'
 import { nextInTurn } from '../harness/turns.ts'

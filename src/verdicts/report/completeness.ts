@@ -1,8 +1,8 @@
 /** Decides whether a test without a finding is a pass or INCOMPLETE, and says what it lacks. Excluded cells do not count. */
 
 import { abridged, counted, grouped } from '../../render/figures.ts'
-import type { JunitCase } from '../../render/junit.ts'
 import { printable } from '../../render/printable.ts'
+import type { Case } from '../../search/result.ts'
 import { groupBy } from '../../world/maps.ts'
 import type { Unjudged } from '../judge/unjudged.ts'
 import type { SiteTable } from '../sites/site-table.ts'
@@ -74,12 +74,7 @@ export function remarkLines(
   return [...ofWarnings, ...ofUnjudged, ...accepting]
 }
 
-/** The test case of an incomplete result that the user allows. */
-export function allowedGapCase(message: string): JunitCase {
-  return { name: COMPLETENESS, outcome: 'skipped', message }
-}
-
-export function unjudgedCases(unjudged: readonly Unjudged[], spell: Spelling): readonly JunitCase[] {
+export function unjudgedCases(unjudged: readonly Unjudged[], spell: Spelling): readonly Case[] {
   return unjudged.map((item) => ({
     name: `${item.name} is judged`,
     outcome: 'skipped',

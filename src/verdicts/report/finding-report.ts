@@ -1,12 +1,11 @@
 /** A finding for the terminal, a page, JSON, JUnit and GitHub. It has the user's names and code in it, which stay text. */
 
-import type { Annotation } from '../../render/annotations.ts'
 import { abridged, counted } from '../../render/figures.ts'
 import { escapeHtml } from '../../render/html.ts'
-import type { JunitCase } from '../../render/junit.ts'
 import { printable } from '../../render/printable.ts'
 import { problemsAfter } from '../../render/problems.ts'
 import { type TimelineEntry, timelineLines } from '../../render/timeline.ts'
+import type { Finding as FailedCase, FindingKind } from '../../search/result.ts'
 import { type AcceptedResult, entryLine } from '../findings/accepted.ts'
 import type { Diagnosis, Failure } from '../findings/failure.ts'
 import type { Finding } from '../findings/findings.ts'
@@ -116,15 +115,19 @@ export function findingJson(finding: Finding): object {
   return { ...rest, ...first, cells: failures.flatMap(({ cell }) => cell ?? []), entry: entryLine(finding) }
 }
 
-export function findingCase(finding: Finding): JunitCase {
-  const [{ title, observed, damages }] = finding.failures as [Failure]
+export function findingCase(finding: Finding, kind: FindingKind): FailedCase {
+  const [{ title, observed: message, damages, code }] = finding.failures as [Failure]
   const lines = fullLines(finding)
-  return { name: `${title} [${finding.id}]`, outcome: 'failure', type: damages[0]!.kind, message: observed, lines }
-}
-
-export function findingAnnotation(finding: Finding): Annotation {
-  const [title, ...lines] = fullLines(finding)
-  return { level: 'error', title: title!, lines, at: finding.failures[0]!.code?.[0] }
+  const annotation = { title: lines[0]!, lines: lines.slice(1), at: code?.[0] }
+  return {
+    name: `${title} [${finding.id}]`,
+    outcome: 'failed',
+    kind,
+    type: damages[0]!.kind,
+    message,
+    lines,
+    annotation,
+  }
 }
 
 function fullLines(finding: Finding): readonly string[] {

@@ -2,9 +2,9 @@
 
 import { abridged, counted, grouped } from '../../render/figures.ts'
 import { escapeHtml } from '../../render/html.ts'
-import type { JunitCase } from '../../render/junit.ts'
 import { folded } from '../../render/page-frame.ts'
 import { printable } from '../../render/printable.ts'
+import type { Case } from '../../search/result.ts'
 import { groupBy } from '../../world/maps.ts'
 import { type CellResult, faultWords, type SiteFault, type SiteTable, siteFaults } from '../sites/site-table.ts'
 
@@ -87,12 +87,13 @@ export function tableJson(table: SiteTable): readonly object[] {
   }))
 }
 
-export function tableCases(table: SiteTable): readonly JunitCase[] {
-  return table.map((cell): JunitCase => {
+export function tableCases(table: SiteTable): readonly Case[] {
+  return table.map((cell): Case => {
     const { site, state, reason: message = '', command } = cell
     const name = `${site}: ${faultWords(cell)}`
+    const lines = command === undefined ? [] : [command]
     if (state === 'failed')
-      return { name, outcome: 'failure', type: 'site', message, lines: command === undefined ? [] : [command] }
+      return { name, outcome: 'failed', kind: undefined, type: 'site', message, lines, annotation: null }
     if (isAccepted(cell)) return { name, outcome: 'skipped', message: `accepted: ${cell.accepted!.join(', ')}` }
     return state === 'passed' ? { name, outcome: 'passed' } : { name, outcome: 'skipped', message }
   })

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, expect, test } from 'vitest'
-import { junitXml } from '../../../src/campaign/report/junit.ts'
+import { junitOf } from '../../support/campaign/ci-outputs.ts'
 import { brokenReport, chaosReport } from '../../support/sim/made-up-report.ts'
 
 const actionlint = process.env['SAMSA_ACTIONLINT']
@@ -58,7 +58,7 @@ test('the Jobs match the schemas of Kubernetes', ({ skip }) => {
 test('junitparser passes a campaign that passed, and fails one that failed or was interrupted', ({ skip }) => {
   if (validators === undefined) return skip(INSTALL)
   const results = [chaosReport(), brokenReport(), chaosReport({ wasInterrupted: true })].map((report) =>
-    run(join(validators, 'junitparser'), 'verify', written('junit.xml', junitXml(report))),
+    run(join(validators, 'junitparser'), 'verify', written('junit.xml', junitOf(report))),
   )
   expect(results).toEqual([0, 1, 1].map((status) => ({ status, output: '' })))
 })

@@ -1,11 +1,13 @@
 import { expect, test } from 'vitest'
-import { defaultFolder, exitCodeOf } from '../../../src/cli/properties/publish.ts'
+import { defaultFolder } from '../../../src/cli/properties/publication.ts'
+import { exitCodeOf } from '../../../src/cli/search/publish.ts'
 import { propertiesJson } from '../../../src/properties/report/json.ts'
-import { propertiesJunit } from '../../../src/properties/report/junit.ts'
 import { propertiesPage } from '../../../src/properties/report/page.ts'
 import type { PropertiesReport } from '../../../src/properties/report/properties-report.ts'
+import { propertiesResult } from '../../../src/properties/report/search-result.ts'
 import { resultLines } from '../../../src/properties/report/text.ts'
 import { verdictLine } from '../../../src/properties/report/verdict.ts'
+import { junitXml } from '../../../src/search/junit.ts'
 import { failing, poolOf, reportOf, searched } from './made-up-rounds.ts'
 
 test('a pass says what was tried, and what was not reached', async () => {
@@ -20,8 +22,8 @@ test('a pass says what was tried, and what was not reached', async () => {
     guarantees: [{ name: 'ordering', result: 'passed', cases: 60 }],
     properties: [{ name: 'a', reached: { common: 20 }, unreached: ['rare'], failure: null }, {}, {}],
   })
-  expect(propertiesJunit(report)).toContain('tests="3" failures="0" errors="0"')
-  expect(exitCodeOf(report)).toBe(0)
+  expect(junitXml(propertiesResult(report))).toContain('tests="3" failures="0" errors="0"')
+  expect(exitCodeOf(propertiesResult(report))).toBe(0)
 })
 
 test('the states of the whole cluster count once, however many of its properties have run', async () => {
@@ -62,9 +64,9 @@ const withoutPass: Readonly<Record<string, readonly [() => Promise<PropertiesRep
 test.for(Object.entries(withoutPass))('%s is no pass in any output', async ([, [reported, line, code]]) => {
   const report = await reported()
   expect(verdictLine(report)).toMatch(line)
-  expect(exitCodeOf(report)).toBe(code)
+  expect(exitCodeOf(propertiesResult(report))).toBe(code)
   expect(propertiesJson(report)).not.toMatchObject({ verdict: 'passed' })
-  expect(propertiesJunit(report)).not.toContain('failures="0" errors="0"')
+  expect(junitXml(propertiesResult(report))).not.toContain('failures="0" errors="0"')
   expect(propertiesPage(report)).not.toMatch(/<h1.*held/)
 })
 

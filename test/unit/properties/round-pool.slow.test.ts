@@ -1,5 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest'
-import { exitCodeOf } from '../../../src/cli/properties/publish.ts'
+import { exitCodeOf } from '../../../src/cli/search/publish.ts'
+import { propertiesResult } from '../../../src/properties/report/search-result.ts'
 import { roundPoolOf } from '../../../src/properties/runner/round-pool.ts'
 import { reportOf, searched } from './made-up-rounds.ts'
 
@@ -10,5 +11,5 @@ test('a case that never ends and a worker that dies each fail their property, an
   const [hung, dead, passed] = await searched({ pool })
   expect(hung!.failure).toMatchObject({ seed: 1, message: expect.stringContaining('endless loop') })
   expect(dead!.failure).toMatchObject({ seed: 1, message: expect.stringContaining('exited') })
-  expect([hung!, dead!, passed!].map((result) => exitCodeOf(reportOf([result])))).toEqual([11, 70, 0])
+  expect([hung!, dead!, passed!].map((result) => exitCodeOf(propertiesResult(reportOf([result]))))).toEqual([11, 70, 0])
 })

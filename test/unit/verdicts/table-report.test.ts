@@ -34,7 +34,7 @@ test('the names of sites stay text', () => {
 })
 
 test('JUnit and JSON have each cell', () => {
-  expect(tableCases(table).map(({ outcome }) => outcome)).toEqual(['passed', 'failure', 'passed', 'skipped'])
+  expect(tableCases(table).map(({ outcome }) => outcome)).toEqual(['passed', 'failed', 'passed', 'skipped'])
   expect(tableJson(table)).toMatchObject([
     { cells: [{ state: 'passed' }, { fault: 'refuse' }] },
     { cells: [{}, { state: 'untried' }] },

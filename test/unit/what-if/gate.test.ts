@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { isAllowed, verdictOf } from '../../../src/search/result.ts'
 import { questions } from '../../../src/sim/plan/what-if.ts'
 import { casesOf, type FailOn } from '../../../src/what-if/report/gate.ts'
 import type { WhatIfResult } from '../../../src/what-if/result.ts'
@@ -15,14 +16,19 @@ const result = {
 
 test.for<[FailOn, string]>([
   [{ lost: 'routine' }, 'passed'],
-  [{ lost: 'one' }, 'failure'],
-  [{ lost: 'disaster' }, 'failure'],
+  [{ lost: 'one' }, 'failed'],
+  [{ lost: 'disaster' }, 'failed'],
   [{ skipped: 'one' }, 'passed'],
-  [{ skipped: 'two' }, 'error'],
+  [{ skipped: 'two' }, 'incomplete'],
   [{ readsStop: 'routine' }, 'passed'],
-  [{ readsStop: 'one' }, 'error'],
+  [{ readsStop: 'one' }, 'incomplete'],
   [{ reordered: 'disaster' }, 'passed'],
 ])('with the limit %j the outcome is %s', ([failOn, outcome]) => {
   const cases = casesOf(result, failOn, { replayCommand: () => 'replay', page: undefined })
   expect(cases.filter((each) => each.outcome !== 'skipped')).toMatchObject([{ name: Object.keys(failOn)[0], outcome }])
+})
+
+test('without any limit, nothing is judged, so a found harm is no pass', () => {
+  const cases = casesOf(result, {}, { replayCommand: () => 'replay', page: undefined })
+  expect([verdictOf({ cases }), cases.every(isAllowed)]).toEqual(['incomplete', true])
 })

@@ -9,10 +9,11 @@ import { operatingFailure } from '../../command-error.ts'
 import { ExitCode } from '../../exit-codes.ts'
 import { prepareOutputs } from '../../outputs/prepare-outputs.ts'
 import { Interruption } from '../../process/interruption.ts'
+import { publish } from '../../search/publish.ts'
 import { defaultReportFolder } from '../options.ts'
 import { sustainedChoice } from './choice.ts'
 import type { SustainedFlags } from './options.ts'
-import { OMB_FILES, publishResult } from './publish.ts'
+import { benchPublication, OMB_FILES } from './publication.ts'
 import { measuredSizing } from './sizing-notes.ts'
 
 const LINE_EVERY_MS = 10_000
@@ -24,7 +25,7 @@ export async function benchSustained(
   command: string,
 ): Promise<ExitCode> {
   const choice = sustainedChoice(path, flags)
-  const { json, shard } = flags
+  const { shard } = flags
   const folder = flags.report ?? defaultReportFolder() + (shard === undefined ? '' : `-shard-${shard.index}`)
   const inputs = flags.payload === undefined ? [] : [flags.payload]
   const expected = { defaultReport: folder, reportParts: OMB_FILES, inputs }
@@ -62,7 +63,7 @@ export async function benchSustained(
     )
     clearInterval(timer)
     for (const note of result.notes.slice(notes.length)) say(`note: ${note}`)
-    return await publishResult(secrets.hideInData(result), { folder, json }, outputs)
+    return await publish(benchPublication(secrets.hideInData(result), folder), flags, outputs)
   } finally {
     clearInterval(timer)
     interruption.dispose()

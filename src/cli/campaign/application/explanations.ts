@@ -12,8 +12,8 @@ import { CAN_BE_SIMULATED } from '../../../testing/simulated/application-error.t
 import { findingId } from '../../../verdicts/findings/finding-id.ts'
 import { findingLines } from '../../../verdicts/report/finding-report.ts'
 import type { Interruption } from '../../process/interruption.ts'
+import { print } from '../../process/standard-output.ts'
 import type { Progress } from '../progress.ts'
-import { print } from '../publish.ts'
 
 interface ExplanationOptions {
   readonly choice: ApplicationChoice

@@ -1,14 +1,17 @@
 /** Which seeds a campaign runs and when it ends, from its options, and the header that says so. */
 
 import { cellsFrom, chosenSeeds, SEEDS_DEFAULT, seedsByDefault } from '../../../campaign/seed-choice.ts'
-import type { SeedRange, Shard } from '../../../campaign/shards.ts'
+import type { SeedRange } from '../../../campaign/shards.ts'
 import { applicationOf, type PlanChoice } from '../../../campaign/simulator.ts'
 import { counted, duration } from '../../../render/figures.ts'
+import type { Shard } from '../../../search/shard.ts'
 import { wrongUsage } from '../../command-error.ts'
+import type { OutputOptions } from '../../search/options.ts'
 import type { FindingOptions } from '../../service/options.ts'
 import { type PlanOptions, seedOptions } from '../plan-options.ts'
-import type { OutputOptions } from '../publish.ts'
-import { SHARD_SEEDS_MAX } from '../shard-file.ts'
+
+/** A shard's file has a line for each seed, and must fit in memory. */
+const SHARD_SEEDS_MAX = 1_000_000
 
 export interface ChaosOptions extends PlanOptions, OutputOptions, FindingOptions {
   /** Default 200, or as many as `minutes` allow. With `shard`, the seeds of all shards together. */

@@ -12,12 +12,13 @@ import type { ChaosReport, Provenance } from '../../../sim/report/chaos-report.t
 import { ownMutants } from '../../extension-option.ts'
 import { knownMutant } from '../../known-mutant.ts'
 import { Interruption } from '../../process/interruption.ts'
+import { print } from '../../process/standard-output.ts'
 import { checkSimulated, rehearsed } from '../application/application-option.ts'
 import { Explanations } from '../application/explanations.ts'
 import { chaosReport, shrunkFailure } from '../chaos-report.ts'
 import { seedOptions, topologyOf } from '../plan-options.ts'
 import { startProgress } from '../progress.ts'
-import { print, reportFolder } from '../publish.ts'
+import { reportFolder } from '../publication.ts'
 import { type Bounds, boundsOf, type ChaosOptions, type ChosenCampaign, headerLines } from './bounds.ts'
 
 /** A campaign that has ended. */

@@ -1,9 +1,8 @@
 import { expect, test } from 'vitest'
-import { annotationLines } from '../../../../src/campaign/report/annotations.ts'
 import { chaosJson } from '../../../../src/campaign/report/chaos-json.ts'
 import { chaosPage } from '../../../../src/campaign/report/chaos-page.ts'
-import { junitXml } from '../../../../src/campaign/report/junit.ts'
 import { brokenLines, verdictLines } from '../../../../src/campaign/report/tally.ts'
+import { annotationsOf, junitOf } from '../../../support/campaign/ci-outputs.ts'
 import { blankCharts, chaosReport } from '../../../support/sim/made-up-report.ts'
 
 const report = chaosReport({
@@ -23,8 +22,8 @@ test('the verdict counts the seeds of each category, guarantees first', () => {
 
 test.each([
   ['the terminal', () => brokenLines(report).join()],
-  ['JUnit', () => junitXml(report)],
-  ['annotations', () => annotationLines(report).join()],
+  ['JUnit', () => junitOf(report)],
+  ['annotations', () => annotationsOf(report).join()],
   ['the page', () => chaosPage([{ title: 'A campaign', report }], blankCharts)],
 ])('in %s, every failure starts with its category', (_name, output) => {
   expect(output()).toMatch(
@@ -33,7 +32,7 @@ test.each([
 })
 
 test('programs still get the same names, kinds and order', () => {
-  expect(junitXml(report)).toContain('<testcase name="S2" classname="samsa.chaos" time="0"><failure type="safety"')
+  expect(junitOf(report)).toContain('<testcase name="S2" classname="samsa.chaos" time="0"><failure type="safety"')
   const bySeed = report.broken.map(({ violation: { category } }) => ({ category, kind: 'safety', message: 'wrong' }))
   const categories = bySeed.toReversed().map(({ category }) => ({ category, failedSeeds: 1 }))
   expect(chaosJson(report)).toMatchObject({ violations: bySeed, causes: bySeed, categories })

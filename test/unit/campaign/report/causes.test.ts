@@ -2,14 +2,13 @@
 
 import { XmlDocument } from 'libxml2-wasm'
 import { expect, onTestFinished, test } from 'vitest'
-import { annotationLines } from '../../../../src/campaign/report/annotations.ts'
 import { causesOf } from '../../../../src/campaign/report/causes.ts'
 import { chaosJson } from '../../../../src/campaign/report/chaos-json.ts'
 import { chaosPage } from '../../../../src/campaign/report/chaos-page.ts'
-import { junitXml } from '../../../../src/campaign/report/junit.ts'
 import { brokenLines } from '../../../../src/campaign/report/tally.ts'
 import type { ChaosReport } from '../../../../src/sim/report/chaos-report.ts'
 import type { Violation } from '../../../../src/sim/run/verdict.ts'
+import { annotationsOf, junitOf } from '../../../support/campaign/ci-outputs.ts'
 import { lostRecord } from '../../../support/campaign/fake-simulator.ts'
 import { blankCharts, brokenReport, chaosReport } from '../../../support/sim/made-up-report.ts'
 
@@ -21,8 +20,8 @@ function failing(...changes: readonly Partial<Violation>[]): ChaosReport {
   return chaosReport({ broken })
 }
 
-function junitOf(report: ChaosReport): (xpath: string) => readonly string[] {
-  const document = XmlDocument.fromString(junitXml(report))
+function queryOf(report: ChaosReport): (xpath: string) => readonly string[] {
+  const document = XmlDocument.fromString(junitOf(report))
   onTestFinished(() => document.dispose())
   return (xpath) => document.find(xpath).map(({ content }) => content)
 }
@@ -46,13 +45,13 @@ test('every output has one entry for each cause', () => {
   const expected = ['npx --no-install samsa replay 1', 'npx --no-install samsa replay 3']
   expect(commands(brokenLines(report).join())).toEqual(expected)
   expect(commands(JSON.stringify(chaosJson(report)))).toEqual(expected)
-  expect(commands(junitOf(report)('//failure').join())).toEqual(expected)
-  expect(commands(annotationLines(report).join())).toEqual(expected)
+  expect(commands(queryOf(report)('//failure').join())).toEqual(expected)
+  expect(commands(annotationsOf(report).join())).toEqual(expected)
   expect(commands(chaosPage([{ title: 'a campaign', report }], blankCharts))).toEqual(expected)
 })
 
 test('JUnit has each invariant once, and its counts match its test cases', () => {
-  const find = junitOf(brokenReport())
+  const find = queryOf(brokenReport())
   const names = find('//testcase/@name')
   expect(new Set(names).size).toBe(names.length)
   expect(find('//testcase[failure]/@name')).toEqual([lostRecord.invariant])
@@ -64,7 +63,7 @@ test('JUnit has each invariant once, and its counts match its test cases', () =>
 
 test('a bug in the simulator and an interruption are errors in JUnit, and a difference is a failure', () => {
   const differences = [{ seed: 5, from: 0, to: 256, left: undefined, right: undefined }]
-  const find = junitOf({ ...failing({ kind: 'simulator' }), wasInterrupted: true, twice: true, differences })
+  const find = queryOf({ ...failing({ kind: 'simulator' }), wasInterrupted: true, twice: true, differences })
   expect(find('//error/@type')).toEqual(['simulator', 'interruption'])
   expect(find('//failure/@type')).toEqual(['determinism'])
 })
@@ -72,16 +71,16 @@ test('a bug in the simulator and an interruption are errors in JUnit, and a diff
 test('text stays text in JUnit and in annotations', () => {
   const message = '<a> & "b" ]]> 100%\n::error::c'
   const report = failing({ invariant: 'a, b::c', message: `${message}\u0000\ud800` })
-  expect(junitOf(report)('//failure/@message')).toEqual([`Guarantee violated: ${message}\ufffd\ufffd`])
-  expect(annotationLines(report)).toEqual([expect.not.stringContaining('\n')])
-  expect(annotationLines(report)[0]).toMatch(
+  expect(queryOf(report)('//failure/@message')).toEqual([`Guarantee violated: ${message}\ufffd\ufffd`])
+  expect(annotationsOf(report)).toEqual([expect.not.stringContaining('\n')])
+  expect(annotationsOf(report)[0]).toMatch(
     /^::error title=samsa%3A a%2C b%3A%3Ac::Guarantee violated: <a> & "b" ]]> 100%25%0A::error/,
   )
 })
 
 test('a campaign has no annotations if it passes, and never more than GitHub shows', () => {
-  expect(annotationLines(chaosReport())).toEqual([])
-  const lines = annotationLines(failing(...Array.from({ length: 12 }, (_, at) => ({ invariant: `invariant ${at}` }))))
+  expect(annotationsOf(chaosReport())).toEqual([])
+  const lines = annotationsOf(failing(...Array.from({ length: 12 }, (_, at) => ({ invariant: `invariant ${at}` }))))
   expect(lines).toHaveLength(10)
   expect(lines.at(-1)).toBe('::error title=samsa%3A 3 more failures::invariant 9%0Ainvariant 10%0Ainvariant 11')
 })

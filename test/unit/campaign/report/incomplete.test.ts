@@ -1,14 +1,12 @@
 import { expect, test } from 'vitest'
-import { annotationLines } from '../../../../src/campaign/report/annotations.ts'
 import { chaosJson } from '../../../../src/campaign/report/chaos-json.ts'
 import { chaosPage } from '../../../../src/campaign/report/chaos-page.ts'
-import { junitXml } from '../../../../src/campaign/report/junit.ts'
 import { passClause } from '../../../../src/campaign/report/tally.ts'
-import { exitCodeOf } from '../../../../src/cli/campaign/publish.ts'
 import { warningsOf } from '../../../../src/sim/report/application-counts.ts'
 import type { ChaosReport } from '../../../../src/sim/report/chaos-report.ts'
 import { applicationCounter } from '../../../../src/sim/run/counters.ts'
 import type { SiteSearch } from '../../../../src/sim/swarm/application/profile.ts'
+import { annotationsOf, exitCodeIn, junitOf } from '../../../support/campaign/ci-outputs.ts'
 import { blankCharts, chaosReport } from '../../../support/sim/made-up-report.ts'
 
 const cell = { site: 'billing: send to invoices', fault: 'refuse', chain: [] } as const
@@ -38,26 +36,26 @@ test.for([
 ] as const)('an incomplete result fails: %s', ([clause, counters, code]) => {
   const report = reportWith(counters)
   expect(passClause(report)).toContain(clause)
-  expect(exitCodeOf(report)).toBe(code)
-  expect(junitXml(report)).toContain(`errors="${code}"`)
+  expect(exitCodeIn(report)).toBe(code)
+  expect(junitOf(report)).toContain(`errors="${code}"`)
 })
 
 test('--allow-incomplete changes the exit code, and every report still says INCOMPLETE', () => {
   const report = reportWith(tried.slice(1), { allowedGaps: 'all' })
-  expect(exitCodeOf(report)).toBe(0)
-  expect(junitXml(report)).toMatch(/errors="0".*<skipped message="INCOMPLETE: 1 fault/s)
-  expect(annotationLines(report).join()).toMatch(/^::warning title=.*INCOMPLETE/)
+  expect(exitCodeIn(report)).toBe(0)
+  expect(junitOf(report)).toMatch(/errors="0".*<skipped message="INCOMPLETE: 1 fault/s)
+  expect(annotationsOf(report).join()).toMatch(/^::warning title=.*INCOMPLETE/)
   expect(chaosJson(report)).toMatchObject({ application: { isComplete: false } })
 })
 
 test('with --complete, it allows an unjudged effect but no untried fault', () => {
-  const codeOf = (counters: readonly string[]) => exitCodeOf(reportWith(counters, { allowedGaps: 'unjudged' }))
+  const codeOf = (counters: readonly string[]) => exitCodeIn(reportWith(counters, { allowedGaps: 'unjudged' }))
   expect([withStock, tried.slice(1)].map(codeOf)).toEqual([0, 1])
 })
 
 test('a shard answers for its own cells', () => {
   const shard = (from: number) => reportWith(tried.slice(1), { isShard: true, from, seeds: 1 })
-  expect([1, 2].map((from) => exitCodeOf(shard(from)))).toEqual([1, 0])
+  expect([1, 2].map((from) => exitCodeIn(shard(from)))).toEqual([1, 0])
 })
 
 test('every report lists an unjudged effect once, with its reason and its remedy', () => {
@@ -65,7 +63,7 @@ test('every report lists an unjudged effect once, with its reason and its remedy
   const report = reportWith(withStock, { search: { ...search, scope: { ...search.scope, unjudged: [bank, stock] } } })
   const page = chaosPage([{ title: 'a', report }], blankCharts)
   expect(chaosJson(report)).toMatchObject({ application: { isComplete: false, unjudged: [bank, stock] } })
-  for (const text of [page, junitXml(report), annotationLines(report).join()])
+  for (const text of [page, junitOf(report), annotationsOf(report).join()])
     expect(text).toMatch(/uses TLS.*switch TLS off.*order of the inputs.*compare: \{ checked/s)
   expect(page).not.toContain('<stock>')
 })

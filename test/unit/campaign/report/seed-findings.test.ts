@@ -1,18 +1,16 @@
 import { expect, test } from 'vitest'
-import { annotationLines } from '../../../../src/campaign/report/annotations.ts'
 import { acceptedIn } from '../../../../src/campaign/report/application/cell-results.ts'
 import { closingLines, coverageLines } from '../../../../src/campaign/report/application/result-lines.ts'
 import { dueToPrint, seedFindings } from '../../../../src/campaign/report/application/seed-findings.ts'
 import { chaosPage } from '../../../../src/campaign/report/chaos-page.ts'
-import { junitXml } from '../../../../src/campaign/report/junit.ts'
 import { chosenSeeds, withChosenLast } from '../../../../src/campaign/seed-choice.ts'
-import { exitCodeOf } from '../../../../src/cli/campaign/publish.ts'
 import { hasSameCause } from '../../../../src/sim/report/application-failure.ts'
 import type { BrokenSeed, ChaosReport } from '../../../../src/sim/report/chaos-report.ts'
 import { applicationCounter } from '../../../../src/sim/run/counters.ts'
 import type { SiteSearch } from '../../../../src/sim/swarm/application/profile.ts'
 import { findingId } from '../../../../src/verdicts/findings/finding-id.ts'
 import type { SiteFault } from '../../../../src/verdicts/sites/site-table.ts'
+import { annotationsOf, exitCodeIn, junitOf } from '../../../support/campaign/ci-outputs.ts'
 import { blankCharts, chaosReport } from '../../../support/sim/made-up-report.ts'
 
 const site = 'billing: send to invoices'
@@ -45,14 +43,14 @@ test.for([
   ['twice', 1, 'is gone'],
 ] as const)('--only passes only if its cell was tried: %s', ([fault, code, words]) => {
   const report = reportWith({ only: [idOf(fault)] })
-  expect([exitCodeOf(report), exitCodeOf({ ...report, allowedGaps: 'all' })]).toEqual([code, code])
+  expect([exitCodeIn(report), exitCodeIn({ ...report, allowedGaps: 'all' })]).toEqual([code, code])
   expect(closingLines(report).join()).toContain(words)
-  expect(junitXml(report)).toContain(`errors="${code}"`)
+  expect(junitOf(report)).toContain(`errors="${code}"`)
 })
 
 test('a simulation that rules out every cell does not pass', () => {
   const report = reportWith({ search: { ...search, cells: [] }, allowedGaps: 'all' })
-  expect([exitCodeOf(report), closingLines(report).join()]).toEqual([1, expect.stringContaining('rules out every')])
+  expect([exitCodeIn(report), closingLines(report).join()]).toEqual([1, expect.stringContaining('rules out every')])
 })
 
 test('the bounds name the shortest outage, if some are shorter than they say', () => {
@@ -125,7 +123,7 @@ test('many warnings and unjudged effects take few lines, which count the rest', 
 })
 
 test('an annotation names its file from the root of the repository', () => {
-  const from = (folderInRepository: string) => annotationLines(reportWith({ broken: [failed(2)], folderInRepository }))
+  const from = (folderInRepository: string) => annotationsOf(reportWith({ broken: [failed(2)], folderInRepository }))
   expect(from('apps/billing')[0]).toMatch(/^::error file=apps\/lib\/send.js,line=9,/)
   expect(from('')[0]).toMatch(/^::error title=/)
 })

@@ -1,13 +1,12 @@
 import { readFileSync, writeFileSync } from 'node:fs'
-import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
 import { problems } from '../../../../src/bench/report/sustained/findings.ts'
 import { headlines } from '../../../../src/bench/report/sustained/headline.ts'
 import { ombResult } from '../../../../src/bench/report/sustained/omb-result.ts'
 import { sustainedPage } from '../../../../src/bench/report/sustained/page.ts'
+import { mergeResults } from '../../../../src/bench/sustained/merge-results.ts'
 import { rateRangeOf } from '../../../../src/bench/sustained/schedule.ts'
 import { sustainedChoice } from '../../../../src/cli/bench/sustained/choice.ts'
-import { mergedShards } from '../../../../src/cli/bench/sustained/merge.ts'
 import type { SustainedFlags } from '../../../../src/cli/bench/sustained/options.ts'
 import { sizingOn } from '../../../../src/cli/bench/sustained/sizing-notes.ts'
 import { samsaInTests } from '../../../support/processes/samsa.ts'
@@ -177,20 +176,15 @@ test('more generators do not add transactional producers', () => {
   expect(notes.join()).toContain('each with a producer of its own, but the workload has 3')
 })
 
-const stored = (index: number) => fileURLToPath(new URL(`stored-shards/shard-${index}.json`, import.meta.url))
+const stored = (index: number) =>
+  JSON.parse(readFileSync(new URL(`stored-shards/shard-${index}.json`, import.meta.url), 'utf8'))
 
 test('stored shards merge, and a missing one is named', () => {
-  const result = mergedShards([stored(2), stored(1)])
+  const result = mergeResults([stored(2), stored(1)])
   expect(result.runs[0]!.recording.counts).toMatchObject({ due: 30, acknowledged: 30, received: 60 })
   expect(headlines(result)[0]).toContain('for 300 ms')
   expect(problems(result)).toEqual([])
-  expect(problems(mergedShards([stored(2)]))).toEqual([expect.stringContaining('no measurement from shard 1 of 2')])
-})
-
-test('a repeated or changed shard is refused', () => {
-  expect(() => mergedShards([stored(1), stored(1)])).toThrow('are both shard 1')
-  writeFileSync(path('changed.json'), readFileSync(stored(1), 'utf8').replace('Orders', 'Others'))
-  expect(() => mergedShards([path('changed.json')])).toThrow('its checksum is wrong')
+  expect(problems(mergeResults([stored(2)]))).toEqual([expect.stringContaining('no measurement from shard 1 of 2')])
 })
 
 const driverClass = (name: string) => `driverClass: io.openmessaging.benchmark.driver.${name}\n`
@@ -218,7 +212,7 @@ test.for([
 })
 
 test('a run that differs from its files says so in the title of its page, and in the name of its driver', () => {
-  const result = { ...mergedShards([stored(1), stored(2)]), deviations: ['without transactions'] }
+  const result = { ...mergeResults([stored(1), stored(2)]), deviations: ['without transactions'] }
   expect(sustainedPage(result, () => '')).toMatch(
     /<title>[^<]*without transactions.*<h1>.*without transactions.*<\/h1>/s,
   )

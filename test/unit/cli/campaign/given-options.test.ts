@@ -5,7 +5,6 @@ import { afterAll, describe, expect, test } from 'vitest'
 import { realSimulator } from '../../../../src/campaign/real-simulator.ts'
 import { chaosJson } from '../../../../src/campaign/report/chaos-json.ts'
 import { givenLines } from '../../../../src/campaign/report/given-choices.ts'
-import { junitXml } from '../../../../src/campaign/report/junit.ts'
 import { givenChoicesIn } from '../../../../src/cli/campaign/given-options.ts'
 import { type PlanOptions, seedOptions, topologyOf } from '../../../../src/cli/campaign/plan-options.ts'
 import { parsePlan } from '../../../../src/sim/parse/parse.ts'
@@ -13,6 +12,7 @@ import { nodesIn, settingsOf } from '../../../../src/sim/plan/topology.ts'
 import { families } from '../../../../src/sim/shrink/families.ts'
 import { faultGroups } from '../../../../src/sim/swarm/given/chosen-faults.ts'
 import { leftOutBy } from '../../../../src/sim/swarm/given/left-out.ts'
+import { junitOf } from '../../../support/campaign/ci-outputs.ts'
 import { chaosReport } from '../../../support/sim/made-up-report.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'samsa-given-'))
@@ -146,5 +146,5 @@ test('JSON and JUnit name what is left out, and count no check of progress as pa
     given: { faults: ['disk'], leftOut: [{ because: ['broker.session.timeout.ms=600000'] }] },
     checked: { 'L2 everything is answered': 0 },
   })
-  expect(junitXml(report)).toMatch(/"the cluster recovers, and all work finishes in time"[^>]*><skipped /)
+  expect(junitOf(report)).toMatch(/"the cluster recovers, and all work finishes in time"[^>]*><skipped /)
 })

@@ -2,8 +2,9 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, test, vi } from 'vitest'
-import { withShard } from '../../../../src/cli/campaign/shard-file.ts'
+import { storedShard } from '../../../../src/cli/campaign/shards.ts'
 import { samsaProgram } from '../../../../src/cli/program.ts'
+import { withShard } from '../../../../src/search/shard.ts'
 import { fakeCampaign, madeUpSimulator } from '../../../support/campaign/fake-simulator.ts'
 import { writingCommands } from './writing-commands.ts'
 
@@ -14,7 +15,7 @@ const newFolder = (): string => mkdtempSync(join(root, 'case-'))
 const campaign = { from: 1, seeds: 2, mutant: null, topology: undefined, twice: false }
 const ran = await fakeCampaign(campaign, madeUpSimulator())
 const shard = { ...ran, index: 1, count: 1, campaign, wallMs: 1, wasInterrupted: false, shrunk: undefined }
-writeFileSync(join(root, 'shard.json'), JSON.stringify(withShard({ violations: [] }, shard)))
+writeFileSync(join(root, 'shard.json'), JSON.stringify(withShard({ violations: [] }, storedShard(shard))))
 
 async function samsa(...argv: readonly string[]): Promise<void> {
   await samsaProgram(argv, () => undefined).parseAsync(argv, { from: 'user' })

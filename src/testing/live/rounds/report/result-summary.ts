@@ -1,14 +1,8 @@
 /** The end of the output: the findings that are not yet printed, a few remarks, the verdict, and a line for each finding. */
 
-import { type Annotation, annotationCommands } from '../../../../render/annotations.ts'
 import { abridged, counted } from '../../../../render/figures.ts'
-import { INCOMPLETE, remarkLines, unjudgedLines } from '../../../../verdicts/report/completeness.ts'
-import {
-  acceptedLines,
-  findingAnnotation,
-  remainingLines,
-  summaryLine,
-} from '../../../../verdicts/report/finding-report.ts'
+import { INCOMPLETE, remarkLines } from '../../../../verdicts/report/completeness.ts'
+import { acceptedLines, remainingLines, summaryLine } from '../../../../verdicts/report/finding-report.ts'
 import { inState, tableSummary } from '../../../../verdicts/report/table-report.ts'
 import { faultWords } from '../../../../verdicts/sites/site-table.ts'
 import { groupBy } from '../../../../world/maps.ts'
@@ -44,27 +38,11 @@ export function summaryLines(result: ServiceResult, paths: string, printed: Prin
   ]
 }
 
-export function verdictLine({ failures, headline, sites, rounds }: ServiceResult): string {
-  if (failures.length === 0) return headline
+export function verdictLine({ verdict, failures, headline, sites, rounds }: ServiceResult): string {
+  if (failures.length === 0) return verdict === 'not-tested' ? `${INCOMPLETE}: ${headline}` : headline
   const tried = sites.length === 0 ? '' : ` ${tableSummary(sites)}`
   const ending = rounds.find(({ verdict }) => verdict === 'interrupted' || verdict === 'not-tested')
   return `FAILED with ${counted(findingsOf(failures).length, 'finding')}.${tried} ${ending?.headline ?? ''}`.trimEnd()
-}
-
-/** The workflow commands for GitHub Actions. `isAllowed` says that the result is incomplete, and that the user allows it. */
-export function annotationLines(result: ServiceResult, isAllowed = false): readonly string[] {
-  const { verdict, headline, details, failures, isComplete, unjudged, accepted } = result
-  const gap: Annotation = {
-    level: isAllowed ? 'warning' : 'error',
-    title: verdict === 'incomplete' ? INCOMPLETE : 'the test did not pass',
-    lines: [headline, ...details, ...untriedLines(result), ...unjudgedLines(unjudged, asFlag)],
-  }
-  const stale = acceptedLines(accepted.filter(({ isStale }) => isStale))
-  return annotationCommands([
-    ...findingsOf(failures).map(findingAnnotation),
-    ...(failures.length > 0 || isComplete ? [] : [gap]),
-    ...stale.map((line): Annotation => ({ level: 'warning', title: 'an entry of --accepted', lines: [line] })),
-  ])
 }
 
 function shortRemarks(result: ServiceResult, linesMax: number): readonly string[] {
@@ -90,7 +68,7 @@ function joinedTo(linesMax: number, lines: readonly string[]): readonly string[]
 }
 
 /** One line with the reasons, other than an early end of the test. If nothing was tried, it has those of excluded cells too. */
-function untriedLines({ sites }: ServiceResult): readonly string[] {
+export function untriedLines({ sites }: ServiceResult): readonly string[] {
   const cutOff: readonly unknown[] = Object.values(cutOffNotes)
   const cells = inState(sites, 'passed', 'failed').length === 0 ? sites : inState(sites, 'untried')
   const reasons = [...groupBy(cells, ({ reason }) => reason)].flatMap(([reason, all]) => {

@@ -1,12 +1,13 @@
 import { expect, test } from 'vitest'
+import { junitXml } from '../../../../../src/search/junit.ts'
 import { unjudgedOf } from '../../../../../src/testing/live/rounds/effects/coverage.ts'
 import { failureOf, suspectsOf } from '../../../../../src/testing/live/rounds/failures/round-failure.ts'
 import { Ledger } from '../../../../../src/testing/live/rounds/ledger.ts'
 import { Forecast } from '../../../../../src/testing/live/rounds/playing/forecast.ts'
 import { mergedResult } from '../../../../../src/testing/live/rounds/report/merged-result.ts'
 import { PrintedFindings } from '../../../../../src/testing/live/rounds/report/printed-findings.ts'
-import { resultJunit } from '../../../../../src/testing/live/rounds/report/result-junit.ts'
 import { summaryLines } from '../../../../../src/testing/live/rounds/report/result-summary.ts'
+import { serviceResult } from '../../../../../src/testing/live/rounds/report/search-result.ts'
 import type { PlayedRound } from '../../../../../src/testing/live/rounds/result.ts'
 import { Finding, type ServiceResult, type ShardPart } from '../../../../../src/testing/live/rounds/service-test.ts'
 import type { PlannedRound } from '../../../../../src/testing/live/rounds/sites/cells.ts'
@@ -81,8 +82,8 @@ test('a cell that one shard has seen and none has tried is untried', () => {
 
 test('the JUnit file of an incomplete result has an error, or a skipped case if that is allowed', () => {
   const result = mergedResult([shard([cell('a', 'passed'), cell('b', 'untried')])], false)
-  expect(resultJunit(result, 'samsa')).toMatch(/errors="1".*<error type="incomplete"/s)
-  expect(resultJunit(result, 'samsa', true)).toMatch(/errors="0".*<skipped message="INCOMPLETE/s)
+  expect(junitXml(serviceResult(result, 'samsa'))).toMatch(/errors="1".*<error type="incomplete"/s)
+  expect(junitXml(serviceResult(result, 'samsa', true))).toMatch(/errors="0".*<skipped message="INCOMPLETE/s)
 })
 
 test('a merge has the widest faults of its shards, even if an older one names no bounds', () => {

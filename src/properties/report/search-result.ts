@@ -1,31 +1,31 @@
-/** A run of `samsa properties` as JUnit XML. Each property is a test case, and a run without a verdict has a further one with an error. */
+/** A run of `samsa properties` as the cases of a search. Each property is a case, and a run without a verdict has a further one. */
 
-import { type JunitCase, junitDocument } from '../../render/junit.ts'
+import type { Case, SearchResult } from '../../search/result.ts'
 import { extensionGapsOf, type PropertyResult, unreachedOf } from '../runner/result.ts'
 import { type PropertiesReport, titleOf } from './properties-report.ts'
 import { failureLines } from './text.ts'
 import { verdictOf } from './verdict.ts'
 
-export function propertiesJunit(report: PropertiesReport): string {
-  const { results, choice, provenance } = report
-  const { outcome, text } = verdictOf(report)
-  const unfinished: JunitCase = { name: 'the run is complete', outcome: 'error', type: outcome, message: text }
-  return junitDocument({
-    name: `samsa properties: ${titleOf(report)}`,
-    className: 'samsa.properties',
-    timeMs: report.wallMs,
+export function propertiesResult(report: PropertiesReport): SearchResult {
+  const { results, choice, provenance, wallMs } = report
+  const { outcome, text: message } = verdictOf(report)
+  const isUnfinished = outcome === 'incomplete' || outcome === 'interrupted'
+  return {
+    product: 'properties',
+    title: `samsa properties: ${titleOf(report)}`,
+    wallMs,
     properties: { seed: choice.seed, command: provenance.command },
     cases: [
       ...results.map((result) => caseOf(result, report)),
-      ...(outcome === 'incomplete' || outcome === 'interrupted' ? [unfinished] : []),
+      ...(isUnfinished ? [{ name: 'the run is complete', outcome, message }] : []),
     ],
     warnings: results
       .filter((result) => result.cases > 0 && unreachedOf(result).length > 0)
       .map((result) => `${result.name} did not reach: ${unreachedOf(result).join(', ')}`),
-  })
+  }
 }
 
-function caseOf(result: PropertyResult, report: PropertiesReport): JunitCase {
+function caseOf(result: PropertyResult, report: PropertiesReport): Case {
   const { name, cases, failure } = result
   const timeMs = Math.round(result.busyMs)
   const [gap] = extensionGapsOf(result)
@@ -33,6 +33,5 @@ function caseOf(result: PropertyResult, report: PropertiesReport): JunitCase {
   if (failure === undefined)
     return cases > 0 ? { name, timeMs, outcome: 'passed' } : { name, outcome: 'skipped', message: 'no case was run' }
   const { kind, message } = failure
-  const lines = failureLines({ ...result, failure }, report)
-  return { name, timeMs, outcome: kind === 'simulator' ? 'error' : 'failure', type: kind, message, lines }
+  return { name, timeMs, outcome: 'failed', kind, message, lines: failureLines({ ...result, failure }, report) }
 }

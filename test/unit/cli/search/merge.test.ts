@@ -1,24 +1,24 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { seedsOfShard } from '../../../../src/campaign/shards.ts'
-import { merge } from '../../../../src/cli/campaign/merge.ts'
-import {
-  readShardFile,
-  type ShardedCampaign,
-  type ShardResult,
-  thisBuild,
-  withShard,
-} from '../../../../src/cli/campaign/shard-file.ts'
-import { completeShards } from '../../../../src/cli/campaign/shard-set.ts'
+import { type ShardResult, storedShard } from '../../../../src/cli/campaign/shards.ts'
+import { merge } from '../../../../src/cli/search/merge.ts'
+import { readShardFile } from '../../../../src/cli/search/shard-file.ts'
+import { withShard } from '../../../../src/search/shard.ts'
 import { fakeCampaign, lostRecord, madeUpPlan, madeUpSimulator } from '../../../support/campaign/fake-simulator.ts'
 import { chaosReport, shrunkFailure } from '../../../support/sim/made-up-report.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'samsa-merge-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 
-const build = thisBuild()
+beforeEach(() => void vi.spyOn(process.stdout, 'write').mockReturnValue(true))
+afterEach(() => vi.restoreAllMocks())
+const { provenance } = chaosReport()
+
+type ShardedCampaign = ShardResult['campaign']
 const whole: ShardedCampaign = { from: 1, seeds: 30, mutant: null, topology: undefined, twice: false }
 
 async function shard(index: number, count = 3, campaign = whole): Promise<ShardResult> {
@@ -35,7 +35,7 @@ const withTotals = (changes: Partial<ShardResult['totals']>) => ({
 })
 const failing = (kind: typeof lostRecord.kind) =>
   withTotals({ failures: [{ seed: 12, violations: [{ ...lostRecord, kind }] }] })
-const textOf = (result: ShardResult, by = build) => JSON.stringify(withShard({ violations: [] }, result, by), null, 2)
+const textOf = (result: ShardResult) => JSON.stringify(withShard({ violations: [] }, storedShard(result)), null, 2)
 
 function written(name: string, content: string | Uint8Array): string {
   writeFileSync(join(folder, name), content)
@@ -54,7 +54,7 @@ describe('a shard file', () => {
     ['on one line, with its fields in another order', JSON.stringify(JSON.parse(text), reversed)],
     ['as PowerShell saves it', Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n')}`, 'utf16le')],
   ] as const)('is read %s', ([, content]) => {
-    expect(readShardFile(written('shard.json', content))).toEqual({ shard: first, build })
+    expect(readShardFile(written('shard.json', content)).shard).toEqual(storedShard(first))
   })
 
   test.for([
@@ -63,7 +63,7 @@ describe('a shard file', () => {
     ['edited', text.replace('"seeds": 30', '"seeds": 10'), /its checksum is wrong/],
     ['edited outside the field shard', text.replace('[]', '[1]'), /its checksum is wrong/],
     ['nested too deeply', text.replace('[]', '['.repeat(50_000) + ']'.repeat(50_000)), /its checksum is wrong/],
-    ['of a whole campaign', '{ "violations": [] }', /result of a whole campaign/],
+    ['of a whole campaign', '{ "violations": [] }', /result of a whole run/],
     ['a plan', JSON.stringify(madeUpPlan(1)), /is a plan/],
     ['any other JSON', 'null', /is not the result of a shard/],
   ] as const)('is refused if it is %s', ([, content, message]) => {
@@ -75,26 +75,35 @@ describe('a set of shards is refused', async () => {
   const other = (changes: Partial<ShardedCampaign>) => shard(2, 3, { ...whole, ...changes })
   test.for([
     ['if one is missing', [first, third], /shard 2\/3 is missing.* --from 1 --seeds 30 --shard 2\/3/],
-    ['if two are missing', [failing('safety')], /shards 1\/3, 3\/3 are missing, and there are already failed seeds/],
-    ['if one is given twice', [first, second, second, third], /shard 2\/3 is given twice, as 1.json and as 2.json/],
-    ['if two overlap', [first, await shard(1, 2), third], /different campaigns.*--shard 1\/3.*--shard 1\/2/],
-    ['if one has other seeds', [first, await other({ from: 2 }), third], /different campaigns.*--from 2/],
-    ['if one has a mutant', [first, await other({ mutant: 'm' }), third], /different campaigns.*--mutant m/],
+    ['if two are missing', [failing('safety')], /shards 1\/3, 3\/3 are missing, and there are already failures/],
+    ['if one is given twice', [first, second, second, third], /shard 2\/3 is given twice, as .*1.json and as .*2.json/],
+    [
+      'if two overlap',
+      [first, await shard(1, 2), third],
+      /different runs: for the number of shards, .* has 3, .* has 2/,
+    ],
+    ['if one has other seeds', [first, await other({ from: 2 }), third], /different runs.*--from 2/],
+    ['if one has a mutant', [first, await other({ mutant: 'm' }), third], /different runs.*--mutant m/],
     ['if one has a topology', [first, await other({ topology: { brokers: 3 } }), third], /--brokers 3/],
     ['if one ran its seeds twice', [first, await other({ twice: true }), third], /--twice/],
-    ['if one stopped early', [first, withTotals({ seeds: 4 }), third], /interrupted after 4 of 10 seeds/],
+    ['if one stopped early', [first, withTotals({ seeds: 4 }), third], /shard 2\/3 was interrupted/],
     ['if one was interrupted while shrinking', [first, { ...second, wasInterrupted: true }, third], /interrupted/],
-  ] as const)('%s', ([, shards, message]) => {
-    const files = shards.map((shard, at) => ({ path: `${at}.json`, shard, build }))
-    expect(() => completeShards(files)).toThrow(refusal(message))
+    ['if one is of another build', [first, { ...second, build: '0.0.1+0' }, third], /use one build for all shards/],
+    ['if one is of another kind', [first, { ...second, kind: 'service' }, third], /merge each kind alone/],
+    ['if their kind is unknown', [{ ...(await shard(1, 1)), kind: 'constructor' }], /written by a newer samsa/],
+  ] as const)('%s', async ([, shards, message]) => {
+    const files = shards.map((shard, at) => written(`${at}.json`, textOf(shard)))
+    await expect(merge(files, { report: join(folder, 'refused') }, provenance)).rejects.toEqual(refusal(message))
+  })
+
+  test('if a killed shard has left a folder without a result', async () => {
+    const files = [first, second, third].map((shard, at) => written(`${at}.json`, textOf(shard)))
+    await expect(merge([folder, ...files.slice(1)], {}, provenance)).rejects.toEqual(refusal(/shard 1\/3 is missing/))
+    await expect(merge([folder, ...files], {}, provenance)).rejects.toEqual(refusal(/has no result.json/))
   })
 })
 
 describe('samsa merge', () => {
-  beforeEach(() => void vi.spyOn(process.stdout, 'write').mockReturnValue(true))
-  afterEach(() => vi.restoreAllMocks())
-
-  const { provenance } = chaosReport()
   const filesOf = (...shards: readonly ShardResult[]) => shards.map((one) => written(`${one.index}.json`, textOf(one)))
   const difference = { seed: 12, from: 0, to: 256, left: undefined, right: undefined }
 
@@ -110,7 +119,13 @@ describe('samsa merge', () => {
     expect(/<(failure|error) /.test(readFileSync(options.junit, 'utf8'))).toBe(code !== 0)
     const { hash } = (await fakeCampaign(whole, madeUpSimulator())).totals
     const result = JSON.parse(readFileSync(join(options.report, 'result.json'), 'utf8'))
-    expect(result).toMatchObject({ seeds: 30, hash, wallMs: 300, coverage: { BatchAppended: 555 } })
+    expect(result).toMatchObject({
+      outcome: code === 0 ? 'passed' : 'failed',
+      seeds: 30,
+      hash,
+      wallMs: 300,
+      coverage: { BatchAppended: 555 },
+    })
   })
 
   test('explains the shrunk failure of the lowest seeds', async () => {
@@ -132,5 +147,22 @@ describe('samsa merge', () => {
     await expect(merge(files, { json: files[0]! }, provenance)).rejects.toEqual(
       refusal(/would replace .*which is an input/),
     )
+  })
+})
+
+describe('the stored shards of a benchmark', () => {
+  const stored = (index: number) =>
+    fileURLToPath(new URL(`../bench/stored-shards/shard-${index}.json`, import.meta.url))
+  const merged = (...files: readonly string[]) => merge(files, { report: join(folder, 'bench') }, provenance)
+
+  test('merge, and fail if one is missing', async () => {
+    expect([await merged(stored(2), stored(1)), await merged(stored(2), folder)]).toEqual([0, 1])
+  })
+
+  test('are refused if one is repeated, changed or of a search', async () => {
+    const changed = written('changed.json', readFileSync(stored(1), 'utf8').replace('Orders', 'Others'))
+    await expect(merged(stored(1), stored(1))).rejects.toEqual(refusal(/shard 1\/2 is given twice/))
+    await expect(merged(changed)).rejects.toEqual(refusal(/its checksum is wrong/))
+    await expect(merged(stored(2), written('1.json', textOf(first)))).rejects.toEqual(refusal(/merge each kind alone/))
   })
 })

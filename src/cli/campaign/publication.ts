@@ -1,0 +1,88 @@
+/** The files and the terminal text of a campaign. */
+
+import { readdirSync } from 'node:fs'
+import { basename } from 'node:path'
+import { boundsOf, tableOf } from '../../campaign/report/application/cell-results.ts'
+import { closingLines, coverageLines, explanationLines } from '../../campaign/report/application/result-lines.ts'
+import { campaignFiles, FAILURE_FILES, FAILURE_PAGE } from '../../campaign/report/campaign-files.ts'
+import { chaosJson } from '../../campaign/report/chaos-json.ts'
+import { givenLines } from '../../campaign/report/given-choices.ts'
+import { campaignResult } from '../../campaign/report/search-result.ts'
+import { brokenLines, differenceLines, sizeLine, tallyLines, verdictLines } from '../../campaign/report/tally.ts'
+import { isFurtherPlan } from '../../real/outputs/report-files.ts'
+import { counted } from '../../render/figures.ts'
+import { unjudgedOf } from '../../sim/report/application-counts.ts'
+import { type ChaosReport, shrunkFailuresOf } from '../../sim/report/chaos-report.ts'
+import { storyLines } from '../../sim/report/story.ts'
+import { boundsLine } from '../../verdicts/report/bounds.ts'
+import { inCompare, unjudgedLines } from '../../verdicts/report/completeness.ts'
+import { tableLines } from '../../verdicts/report/table-report.ts'
+import type { OutputOptions } from '../search/options.ts'
+import type { Publication } from '../search/publish.ts'
+import { isFolder } from '../text-file.ts'
+
+/** `printedSeeds` are those whose findings have been printed already. */
+export function campaignPublication(
+  report: ChaosReport,
+  { verbose }: OutputOptions,
+  printedSeeds?: readonly number[],
+): Publication {
+  const isOfBroker = report.application === undefined
+  return {
+    result: campaignResult(report),
+    json: chaosJson(report),
+    defaultReport: reportFolder({}, report),
+    reportParts: FAILURE_FILES,
+    async files(json, folder) {
+      const earlier = (isFolder(folder) ? readdirSync(folder) : [])
+        .filter(isFurtherPlan)
+        .map((name) => [name, undefined])
+      return { ...Object.fromEntries(earlier), ...(await campaignFiles([{ title: titleOf(report), report }], [json])) }
+    },
+    lines: ({ places, paths }) => [
+      ...explanationLines(report, printedSeeds),
+      ...(isOfBroker || verbose ? [...reportLines(report), ...watchLines(places)] : coverageLines(report)),
+      ...paths,
+      ...(isOfBroker ? [] : closingLines(report)),
+    ],
+  }
+}
+
+/** The folder of the report of a campaign that ran `seeds` seeds. */
+export function reportFolder(
+  options: OutputOptions,
+  { mutant, application, from, seeds }: Pick<ChaosReport, 'mutant' | 'application' | 'from' | 'seeds'>,
+): string {
+  const name = application === undefined ? (mutant ?? 'correct') : basename(application).replace(/(\.sim)?\.\w+$/, '')
+  return options.report ?? `reports/chaos/${name}-seeds-${from}-to-${from + Math.max(seeds, 1) - 1}`
+}
+
+/** The line that names the failure page, if there is one. */
+export function watchLines(places: Readonly<Record<string, string>>): readonly string[] {
+  return FAILURE_PAGE in places ? [`Watch it happen in a browser: ${places[FAILURE_PAGE]}`] : []
+}
+
+/** The result and what was covered. */
+function reportLines(report: ChaosReport): readonly string[] {
+  const table = tableOf(report)
+  const bounds = boundsOf(report)
+  return [
+    ...givenLines(report),
+    ...verdictLines(report),
+    ...brokenLines(report),
+    sizeLine(report),
+    ...tallyLines(report),
+    ...differenceLines(report),
+    ...shrunkFailuresOf(report).flatMap((shrunk) => ['', ...storyLines(shrunk)]),
+    ...(report.shrunk !== undefined || table !== undefined ? [''] : []),
+    ...(table === undefined ? [] : tableLines(table)),
+    ...(bounds === undefined ? [] : [boundsLine(bounds)]),
+    ...unjudgedLines(unjudgedOf(report), inCompare),
+  ]
+}
+
+/** The title of a report. */
+export function titleOf({ mutant, application, seeds, from }: ChaosReport): string {
+  if (application !== undefined) return `${counted(seeds, 'seed')} from ${from} of ${application}`
+  return `${counted(seeds, 'seed')} from ${from} of ${mutant === null ? 'this build' : `the mutant ${mutant}`}`
+}

@@ -1,0 +1,119 @@
+/** The shards of a campaign: what each adds to its JSON result, and their fold. */
+
+import { buildId } from '../../campaign/build-id.ts'
+import type { CampaignTotals } from '../../campaign/campaign-fold.ts'
+import { realSimulator } from '../../campaign/real-simulator.ts'
+import { seedsByCause } from '../../campaign/report/application/seed-findings.ts'
+import { planOptions } from '../../campaign/report/causes.ts'
+import { mergeShards, type SeedRange, type ShardTotals, seedsOfShard } from '../../campaign/shards.ts'
+import { applicationOf, extensionOf, type PlanChoice } from '../../campaign/simulator.ts'
+import { extensionDigest } from '../../extension/load-extension.ts'
+import { samsaCommand } from '../../real/samsa-command.ts'
+import { checksumOf } from '../../search/checksum.ts'
+import type { Shard, StoredShard } from '../../search/shard.ts'
+import { countsOf } from '../../sim/report/application-counts.ts'
+import type { ChaosReport, ShrunkFailure } from '../../sim/report/chaos-report.ts'
+import type { Violation } from '../../sim/run/verdict.ts'
+import { buildOf, type Merge, type ShardKind } from '../search/shard-kind.ts'
+import { chaosReport, savedIn } from './chaos-report.ts'
+import { seedOptions } from './plan-options.ts'
+import { campaignPublication, reportFolder, titleOf } from './publication.ts'
+
+/** Everything that `samsa merge` needs from one shard. */
+export interface ShardResult extends Shard, ShardTotals {
+  /** The options that all shards share. */
+  readonly campaign: SeedRange & Pick<ChaosReport, 'mutant' | 'twice'> & { readonly topology: PlanChoice | undefined }
+  readonly wallMs: number
+  readonly wasInterrupted: boolean
+  readonly shrunk: ShrunkFailure | undefined
+  readonly furtherShrunk?: readonly ShrunkFailure[] | undefined
+}
+
+type Counts = Readonly<Record<string, number>>
+
+/** A `ShardResult` with objects instead of maps. */
+interface CampaignShard extends Omit<ShardResult, 'totals'>, StoredShard {
+  readonly totals: Omit<CampaignTotals, 'struck' | 'coverage'> & { readonly struck: Counts; readonly coverage: Counts }
+  readonly extensionDigest?: string | undefined
+}
+
+export const campaignShards: ShardKind<CampaignShard> = {
+  build: buildOf(buildId),
+  factsOf({ campaign, index, count, totals, wasInterrupted, extensionDigest }) {
+    const { from, seeds, mutant, topology, twice } = campaign
+    const options = `--from ${from} --seeds ${seeds}${planOptions({ mutant, seedOptions: seedOptions(topology) })}${twice ? ' --twice' : ''}`
+    const { accepted, search } = applicationOf(topology) ?? {}
+    return {
+      settings: {
+        'the options': `"${options}"`,
+        'the code of --extension': extensionDigest,
+        'the findings of --accepted': accepted && checksumOf(accepted),
+        // A seed means the cell at its position.
+        "the application's sites and faults":
+          search && checksumOf(search.cells.map(({ site, fault }) => [site, fault])),
+      },
+      isCutShort: wasInterrupted || totals.seeds !== seedsOfShard(campaign, { index, count }).seeds,
+      hasFinding: totals.failures.length + totals.differences.length > 0,
+      commandOf: (other) => `${samsaCommand()} chaos ${options} --shard ${other}/${count}`,
+    }
+  },
+  fold(shards, merge) {
+    const report = mergedReport(shards.map(loaded), merge)
+    return { ...campaignPublication(report, merge.options), subject: `${titleOf(report)}${report.seedOptions}` }
+  },
+}
+
+/** The field `shard` of the JSON result. */
+export function storedShard(result: ShardResult): CampaignShard {
+  const { struck, coverage } = result.totals
+  const totals = { ...result.totals, struck: Object.fromEntries(struck), coverage: Object.fromEntries(coverage) }
+  const extension = extensionOf(result.campaign.topology)
+  const digest = extension && extensionDigest(extension.file)
+  return { kind: 'campaign', build: campaignShards.build(), ...result, totals, extensionDigest: digest }
+}
+
+/** The shards of earlier versions lack `isOfOwnCheck`, but their counters name the user's checks. */
+function loaded({ totals: stored, shrunk, furtherShrunk, ...rest }: CampaignShard): ShardResult {
+  const counts = { struck: new Map(Object.entries(stored.struck)), coverage: new Map(Object.entries(stored.coverage)) }
+  const checks = new Map([...countsOf(counts, 'always'), ...countsOf(counts, 'eventually')])
+  const marked = (violation: Violation): Violation =>
+    checks.has(violation.invariant) && violation.about === undefined ? { ...violation, isOfOwnCheck: true } : violation
+  const ofShrunk = (failure: ShrunkFailure) => ({ ...failure, violation: marked(failure.violation) })
+  const failures = stored.failures.map((failure) => ({ ...failure, violations: failure.violations.map(marked) }))
+  const totals = { ...stored, ...counts, failures }
+  return { ...rest, totals, shrunk: shrunk && ofShrunk(shrunk), furtherShrunk: furtherShrunk?.map(ofShrunk) }
+}
+
+function mergedReport(shards: readonly ShardResult[], { options, provenance, isOwn }: Merge): ChaosReport {
+  const { campaign } = shards[0]!
+  const { from, mutant, topology, twice } = campaign
+  // Each shard has shrunk its first failure, or one of each cause, and the shards are in seed order.
+  const all = shards.flatMap(({ shrunk, furtherShrunk = [] }) =>
+    shrunk === undefined ? [] : [shrunk, ...furtherShrunk],
+  )
+  const totals = mergeShards(shards)
+  const { file: application, search } = applicationOf(topology) ?? {}
+  const failed = totals.failures.map(({ seed, violations }) => ({ seed, violation: violations[0]! }))
+  const explained =
+    application === undefined
+      ? all.slice(0, 1)
+      : seedsByCause(failed, search).flatMap(([first]) => all.find(({ seed }) => seed === first!.seed) ?? [])
+  const folder = reportFolder(options, { ...campaign, application })
+  const [shrunk, ...furtherShrunk] = explained.map((failure, rank) => savedIn(folder, failure, rank))
+  return chaosReport({
+    totals,
+    from,
+    mutant,
+    topology,
+    seedOptions: seedOptions(topology),
+    allowedGaps: options.allowIncomplete ? 'all' : undefined,
+    twice,
+    wallMs: shards.reduce((sum, { wallMs }) => sum + wallMs, 0),
+    wasInterrupted: false,
+    provenance,
+    shrunk,
+    furtherShrunk,
+    // The seeds of another build mean other plans.
+    simulator: isOwn ? realSimulator() : undefined,
+  })
+}
