@@ -21,23 +21,45 @@ export async function main(argv: readonly string[]): Promise<void> {
   standardOutput.watch()
   exitGuard.watch()
   process.on('uncaughtException', (error) => process.exit(report(error)))
+  const program = samsaProgram(argv, exitGuard.done).hook('preAction', (_, command) => prepareVerdict(command))
   try {
-    await samsaProgram(argv, exitGuard.done)
-      .hook('preAction', (_, command) => prepareVerdict(command))
-      .parseAsync(argv, { from: 'user' })
+    await program.parseAsync(argv, { from: 'user' })
   } catch (error) {
     exitGuard.done(report(error))
+    if (error instanceof CommanderError && !isHelpOrVersion(error)) await retractVerdict(program, argv)
   }
 }
 
 async function prepareVerdict(command: Command): Promise<void> {
   if (!givesVerdict(command)) return
-  // A measurement cannot be repeated, so it survives a closed pipe, and a mistake in the options of the next one.
-  const keepsResults = nameOf(command).startsWith('bench')
-  exitGuard.expectVerdict({ keepsResults })
-  if (keepsResults) return
+  exitGuard.expectVerdict({ keepsResults: keepsResults(command) })
+  if (keepsResults(command)) return
   const { removeNamedVerdict } = await import('./outputs/earlier-verdicts.ts')
   removeNamedVerdict(command.opts(), command.args)
+}
+
+/** A command line that is refused must not leave an earlier pass where its own result was to be. */
+async function retractVerdict(program: Command, argv: readonly string[]): Promise<void> {
+  const command = commandIn(
+    program,
+    argv.filter((word) => !word.startsWith('-')),
+  )
+  if (!givesVerdict(command) || keepsResults(command)) return
+  const { removeVerdictNamedIn } = await import('./outputs/earlier-verdicts.ts')
+  removeVerdictNamedIn(
+    argv,
+    command.options.flatMap((option) => (option.required ? option.name() : [])),
+  )
+}
+
+function commandIn(parent: Command, [name, ...rest]: readonly string[]): Command {
+  const command = parent.commands.find((each) => each.name() === name)
+  return command === undefined ? parent : commandIn(command, rest)
+}
+
+/** A measurement cannot be repeated, so it survives a closed pipe, and a mistake in the options of the next one. */
+function keepsResults(command: Command): boolean {
+  return nameOf(command).startsWith('bench')
 }
 
 /** Prints an error and returns its exit code. */

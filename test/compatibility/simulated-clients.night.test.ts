@@ -87,7 +87,7 @@ test('a campaign has the same hash on every version of Node', async ({ skip }) =
       '--report',
       report,
     ])
-    hashes.add(/^No check failed.*hash (\w+)/ms.exec(stdout)![1]!)
+    hashes.add(/^PASSED: No check failed.*hash (\w+)/ms.exec(stdout)![1]!)
   }
   expect(hashes.size).toBe(1)
 })

@@ -39,7 +39,7 @@ const SHORTER: readonly (readonly [RegExp, string, readonly number[]])[] = [
   [/^npx --no-install samsa properties \w+$/, '--rounds 1 --jobs 1', [0]],
   [/^npx --no-install samsa what-if /, '--no-remedy --brokers 3 --controllers 1 --jobs 1', [0]],
   // So few seeds may find the bug or not.
-  [/^npx --no-install samsa chaos .*--mutant /, '--seeds 2 --jobs 1', [0, 10]],
+  [/^npx --no-install samsa chaos .*--mutant /, '--seeds 2 --jobs 1', [1, 10]],
   [/^npx --no-install samsa chaos --app /, '--jobs 1', [10]],
   [/^npx --no-install samsa chaos /, '--seeds 2 --jobs 1 --from 57', [0]],
   [/^npx --no-install samsa mutants$/, '--only kafka-10533-answered-before-flushed --jobs 1', [0]],

@@ -5,7 +5,15 @@
  */
 
 import { abridged, counted } from '../../render/figures.ts'
-import type { Case, Finding, Gap, Remark, SearchResult } from '../../search/result.ts'
+import {
+  type Case,
+  type Finding,
+  type Gap,
+  type Remark,
+  type SearchResult,
+  verdictLine,
+  verdictOf,
+} from '../../search/result.ts'
 import { unjudgedOf, warningLines, warningsOf } from '../../sim/report/application-counts.ts'
 import { withVerdict } from '../../sim/report/category-words.ts'
 import { type ChaosReport, shrunkFailuresOf } from '../../sim/report/chaos-report.ts'
@@ -24,7 +32,7 @@ import { acceptedIn, campaignShortfall, failsForGaps, tableOf } from './applicat
 import { seedFindings } from './application/seed-findings.ts'
 import { type Cause, gravestCauses, planOptions } from './causes.ts'
 import { givenLines, leftOutCases } from './given-choices.ts'
-import { differenceLines } from './tally.ts'
+import { differenceLines, verdictLines } from './tally.ts'
 
 /** The check that `--twice` adds. */
 const DETERMINISM = 'every seed runs the same way twice'
@@ -57,6 +65,12 @@ export function campaignResult(report: ChaosReport): SearchResult {
       ...warningsOf(report).map(notice('a limit of this simulation')),
     ],
   }
+}
+
+/** Puts the verdict before the sentences that describe the result. Those of an incomplete campaign begin with it already. */
+export function judgedLines(report: ChaosReport, [first, ...rest] = verdictLines(report)): readonly string[] {
+  const verdict = verdictOf(campaignResult(report))
+  return [verdict === 'incomplete' ? first! : verdictLine(verdict, first!), ...rest]
 }
 
 function applicationCases(report: ChaosReport): readonly Finding[] {

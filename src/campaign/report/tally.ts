@@ -15,7 +15,7 @@ import type { Violation } from '../../sim/run/verdict.ts'
 import { INCOMPLETE } from '../../verdicts/report/completeness.ts'
 import { findingHeading } from '../../verdicts/report/verdict-words.ts'
 import { SAMSA_IN_PROJECT } from '../../world/shell.ts'
-import { campaignShortfall, missedClause } from './application/cell-results.ts'
+import { campaignShortfall, missedClause, uncaughtClause } from './application/cell-results.ts'
 import { causesOf, gravestCauses, planOptions } from './causes.ts'
 import { type Gap, gapsOf, namesIn } from './gaps.ts'
 import { leftOutClause } from './given-choices.ts'
@@ -49,7 +49,7 @@ export function verdictLines(report: ChaosReport, saysPass = true): readonly str
 
 /** The verdict of a campaign without failures. It does not read as a pass while anything is untried or unjudged. */
 export function passClause(report: ChaosReport): string {
-  const missed = missedClause(report)
+  const missed = missedClause(report) ?? uncaughtClause(report)
   if (missed !== undefined) return `${INCOMPLETE}: ${missed}`
   if (report.application === undefined) return noViolationClause(report.extension)
   const apart = countsOf(report, 'accepted').size === 0 ? '' : ', apart from what is accepted'

@@ -7,8 +7,8 @@ import { closingLines, coverageLines, explanationLines } from '../../campaign/re
 import { campaignFiles, FAILURE_FILES, FAILURE_PAGE } from '../../campaign/report/campaign-files.ts'
 import { chaosJson } from '../../campaign/report/chaos-json.ts'
 import { givenLines } from '../../campaign/report/given-choices.ts'
-import { campaignResult } from '../../campaign/report/search-result.ts'
-import { brokenLines, differenceLines, sizeLine, tallyLines, verdictLines } from '../../campaign/report/tally.ts'
+import { campaignResult, judgedLines } from '../../campaign/report/search-result.ts'
+import { brokenLines, differenceLines, sizeLine, tallyLines } from '../../campaign/report/tally.ts'
 import { isFurtherPlan } from '../../real/outputs/report-files.ts'
 import { counted } from '../../render/figures.ts'
 import { unjudgedOf } from '../../sim/report/application-counts.ts'
@@ -68,7 +68,7 @@ function reportLines(report: ChaosReport): readonly string[] {
   const bounds = boundsOf(report)
   return [
     ...givenLines(report),
-    ...verdictLines(report),
+    ...judgedLines(report),
     ...brokenLines(report),
     sizeLine(report),
     ...tallyLines(report),

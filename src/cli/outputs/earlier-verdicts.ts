@@ -5,6 +5,7 @@
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { parseArgs } from 'node:util'
 import { identityOf } from '../../real/outputs/output-file.ts'
 import { kindOfFile, PAGE_FILE, RESULT_FILE } from '../../real/outputs/report-files.ts'
 import { pageFrame } from '../../render/page-frame.ts'
@@ -41,6 +42,16 @@ export function removeNamedVerdict(options: Places, args: readonly string[]): vo
   const taken = new Set(inputs.flatMap((path) => identityOf(path) ?? []))
   const files = [...namedFiles(options), ...(typeof options.report === 'string' ? mainFiles(options.report) : [])]
   if (!files.some((path) => taken.has(identityOf(path) ?? ''))) removeVerdict(options, new Outputs())
+}
+
+/** The same for a command line that could not be parsed. `valueOptions` are the command's options that take a value, such as `json`. */
+export function removeVerdictNamedIn(argv: readonly string[], valueOptions: readonly string[]): void {
+  const names = [...FILE_OPTIONS, 'report'].filter((name) => valueOptions.includes(name))
+  const options = Object.fromEntries(names.map((name) => [name, { type: 'string' } as const]))
+  const { values, positionals } = parseArgs({ args: [...argv], options, strict: false })
+  const own = Object.entries(values).filter(([name]) => names.includes(name))
+  const others = Object.entries(values).flatMap(([name, value]) => (names.includes(name) ? [] : String(value)))
+  removeNamedVerdict(Object.fromEntries(own), [...positionals, ...others])
 }
 
 /** `--json` of some commands takes no file. */

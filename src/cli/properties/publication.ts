@@ -8,7 +8,7 @@ import { propertiesPage } from '../../properties/report/page.ts'
 import { failedOf, type PropertiesReport } from '../../properties/report/properties-report.ts'
 import { propertiesResult } from '../../properties/report/search-result.ts'
 import { resultLines } from '../../properties/report/text.ts'
-import { verdictLine } from '../../properties/report/verdict.ts'
+import { verdictLine, verdictOf } from '../../properties/report/verdict.ts'
 import { PLAN_FILE, type ReportFiles, reportFiles } from '../../real/outputs/report-files.ts'
 import { printable } from '../../render/printable.ts'
 import { watchLines } from '../campaign/publication.ts'
@@ -17,6 +17,8 @@ import type { Publication } from '../search/publish.ts'
 
 /** File systems limit the length of a name. */
 const SELECTION_LENGTH_MAX = 60
+
+const FAILED_AS_PLANTED = 'FAILED: as it should with a planted bug.'
 
 /** The folder of the report without `--report`. */
 export function defaultFolder({ choice, shard }: Pick<PropertiesReport, 'choice' | 'shard'>): string {
@@ -41,6 +43,7 @@ export function propertiesPublication(report: PropertiesReport): Publication {
       ...watchLines(places),
       ...paths,
       printable(verdictLine(report)),
+      ...(verdictOf(report).outcome === 'caught' ? [FAILED_AS_PLANTED] : []),
     ],
   }
 }

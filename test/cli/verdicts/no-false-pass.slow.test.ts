@@ -53,7 +53,7 @@ async function begin({ args, outputs, files, before }: Run, mishap?: string): Pr
 
 function expectNoPass(): void {
   for (const name of ['out.json', 'out.xml', 'out/index.html', 'out/result.json'])
-    expect(read(name), name).not.toMatch(/EARLIER|"verdict": "passed"|PASSED/)
+    expect(read(name), name).not.toMatch(/EARLIER|"verdict": "passed"|^ {2}"outcome": "passed"|PASSED/m)
   expect(read('out.xml')).toMatch(/^$|<(error|failure) /)
 }
 
@@ -99,6 +99,16 @@ test('a failure keeps its exit code and its report if the reader leaves after th
   samsa.child.stdout!.destroy()
   expect((await samsa.ended).code).toBe(10)
   expect(read('out.json')).toContain('"verdict": "caught"')
+})
+
+test('a refused command line removes no result that it also names as an input', async () => {
+  writeFileSync(path('out.json'), EARLIER_JSON)
+  for (const line of [
+    'merge out.json --json out.json --strikt',
+    'replay --json out.json --serch',
+    'bench --json out.json --quik',
+  ])
+    expect([(await run(...line.split(' '))).code, read('out.json')]).toEqual([64, EARLIER_JSON])
 })
 
 test('a pass is a pass without standard error', async () => {

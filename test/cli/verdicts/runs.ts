@@ -74,6 +74,16 @@ export const runsWithVerdict: readonly Run[] = [
 /** Runs that can decide nothing, or try nothing, with their exit codes. */
 export const undecidedRuns: readonly (readonly [Run, number])[] = [
   [run(`${PROPERTY} --mutant kafka-3968-directory-not-synced`, ALL), 1],
+  [
+    run(
+      'chaos --seeds 1 --jobs 1 --mutant kafka-3968-directory-not-synced --controllers 1 --brokers 0 --faults none',
+      ALL,
+    ),
+    1,
+  ],
+  [run('chaos --sedes 1', ALL), 64],
+  [run('properties --rounds many', ALL), 64],
+  [run('merge', ALL), 64],
   [withPaths(run('chaos --jobs 1 --seeds 1 --app', ALL, { isLong: true }), receipts), 1],
   [withPaths(run('chaos --jobs 1 --only lost-00000000 --app', ALL, { isLong: true }), receipts), 1],
   [

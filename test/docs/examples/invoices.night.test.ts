@@ -19,7 +19,7 @@ const chaos = (...args: string[]) => samsa.run('chaos', '--app', 'invoices.sim.t
 test('the service passes', async () => {
   writeProject(samsa, files)
   const passed = await chaos('--seeds', '17')
-  expect(passed.stdout).toMatch(/^No check failed.*^Steps taken: .*invoicing ends a transaction/ms)
+  expect(passed.stdout).toMatch(/^PASSED: No check failed.*^Steps taken: .*invoicing ends a transaction/ms)
   expect(passed.code).toBe(0)
 })
 

@@ -56,7 +56,7 @@ test('the fix passes, and each seed runs the same way twice', async () => {
     '--verbose',
   )
   expect(passed.stdout).toMatch(
-    /^No check failed, and every seed ran the same way twice\.$.*^Steps taken: billing calls bank/ms,
+    /^PASSED: No check failed, and every seed ran the same way twice\.$.*^Steps taken: billing calls bank/ms,
   )
   expect(passed.code).toBe(0)
 })

@@ -1,5 +1,6 @@
 /** The table of a campaign that compares runs with healthy ones. Its first seeds are the cells. */
 
+import { counted } from '../../../render/figures.ts'
 import { printable } from '../../../render/printable.ts'
 import { countsOf, unjudgedOf } from '../../../sim/report/application-counts.ts'
 import { failureOf } from '../../../sim/report/application-failure.ts'
@@ -49,15 +50,21 @@ export function boundsOf(report: ChaosReport): Bounds | undefined {
 
 /** What keeps a campaign from being complete, or undefined. */
 export function campaignShortfall(report: ChaosReport): string | undefined {
-  return missedClause(report) ?? shortfallOf(ownCells(report), unjudgedOf(report))
+  return missedClause(report) ?? uncaughtClause(report) ?? shortfallOf(ownCells(report), unjudgedOf(report))
 }
 
-/** Whether the campaign is incomplete in a way that the user has not allowed. */
+/** Whether the campaign is incomplete in a way that the user has not allowed. Another shard may catch the planted bug. */
 export function failsForGaps(report: ChaosReport): boolean {
-  const { allowedGaps } = report
-  if (allowedGaps === undefined) return campaignShortfall(report) !== undefined
-  const lacksCells = allowedGaps === 'unjudged' && inState(ownCells(report), 'untried').length > 0
-  return lacksCells || missedClause(report) !== undefined
+  const { allowedGaps, isShard } = report
+  if ((missedClause(report) ?? (isShard ? undefined : uncaughtClause(report))) !== undefined) return true
+  if (allowedGaps === undefined) return shortfallOf(ownCells(report), unjudgedOf(report)) !== undefined
+  return allowedGaps === 'unjudged' && inState(ownCells(report), 'untried').length > 0
+}
+
+/** Says that the planted bug was missed. Runs that pass with a bug in them are no evidence of anything. */
+export function uncaughtClause({ mutant, broken, seeds, isShard }: ChaosReport): string | undefined {
+  if (mutant === null || broken.length > 0) return undefined
+  return `the planted bug was not caught in ${counted(seeds, 'seed')}${isShard ? ' of this shard' : ''}`
 }
 
 function ownCells(report: ChaosReport): readonly CellResult[] {

@@ -14,6 +14,7 @@ import { faultWords, type SiteTable } from '../../../verdicts/sites/site-table.t
 import { groupBy } from '../../../world/maps.ts'
 import { cellsFrom } from '../../seed-choice.ts'
 import { replayCommand } from '../causes.ts'
+import { judgedLines } from '../search-result.ts'
 import { differenceLines, summaryLine as injectedLine, verdictLines } from '../tally.ts'
 import { acceptedIn, boundsOf, campaignShortfall, tableOf } from './cell-results.ts'
 import { seedFindings } from './seed-findings.ts'
@@ -51,12 +52,14 @@ export function closingLines(report: ChaosReport): readonly string[] {
 }
 
 export function verdictLine(report: ChaosReport): string {
-  const sentences = verdictLines(report).join(' ')
-  if (report.broken.length + report.differences.length === 0) return sentences
+  if (report.broken.length + report.differences.length === 0) return judgedLines(report).join(' ')
   const { length } = seedFindings(report)
   const shortfall = campaignShortfall(report)
-  const found = length === 0 ? '' : `${counted(length, 'finding')}. `
-  return `FAILED: ${found}${sentences}${shortfall === undefined ? '' : ` Also, ${shortfall}.`}`
+  return judgedLines(report, [
+    ...(length === 0 ? [] : [`${counted(length, 'finding')}.`]),
+    ...verdictLines(report),
+    ...(shortfall === undefined ? [] : [`Also, ${shortfall}.`]),
+  ]).join(' ')
 }
 
 function triedLine(report: ChaosReport): string {

@@ -1,13 +1,14 @@
 import { expect, test } from 'vitest'
 import { chaosJson } from '../../../../src/campaign/report/chaos-json.ts'
 import { chaosPage } from '../../../../src/campaign/report/chaos-page.ts'
+import { judgedLines } from '../../../../src/campaign/report/search-result.ts'
 import { passClause } from '../../../../src/campaign/report/tally.ts'
 import { warningsOf } from '../../../../src/sim/report/application-counts.ts'
 import type { ChaosReport } from '../../../../src/sim/report/chaos-report.ts'
 import { applicationCounter } from '../../../../src/sim/run/counters.ts'
 import type { SiteSearch } from '../../../../src/sim/swarm/application/profile.ts'
 import { annotationsOf, exitCodeIn, junitOf } from '../../../support/campaign/ci-outputs.ts'
-import { blankCharts, chaosReport } from '../../../support/sim/made-up-report.ts'
+import { blankCharts, brokenReport, chaosReport } from '../../../support/sim/made-up-report.ts'
 
 const cell = { site: 'billing: send to invoices', fault: 'refuse', chain: [] } as const
 const search: SiteSearch = {
@@ -51,6 +52,20 @@ test('--allow-incomplete changes the exit code, and every report still says INCO
 test('with --complete, it allows an unjudged effect but no untried fault', () => {
   const codeOf = (counters: readonly string[]) => exitCodeIn(reportWith(counters, { allowedGaps: 'unjudged' }))
   expect([withStock, tried.slice(1)].map(codeOf)).toEqual([0, 1])
+})
+
+test.for([
+  ['passed', 0, {}],
+  ['incomplete', 1, { mutant: 'bug' }],
+  ['incomplete', 1, { mutant: 'bug', allowedGaps: 'all' }],
+  ['incomplete', 0, { mutant: 'bug', isShard: true }],
+  ['failed', 10, { mutant: 'bug', broken: brokenReport().broken }],
+  ['interrupted', 130, { mutant: 'bug', wasInterrupted: true }],
+] as const)('a planted bug that is missed is no pass: %s, exit code %i', ([verdict, code, changes]) => {
+  const report = chaosReport(changes)
+  expect(judgedLines(report)[0]).toMatch(new RegExp(`^${verdict.toUpperCase()}: `))
+  expect(exitCodeIn(report)).toBe(code)
+  expect(/<(failure|error) /.test(junitOf(report))).toBe(code !== 0)
 })
 
 test('a shard answers for its own cells', () => {

@@ -1,8 +1,9 @@
+import { execFileSync } from 'node:child_process'
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest'
 import { seedsOfShard } from '../../../../src/campaign/shards.ts'
 import { type ShardResult, storedShard } from '../../../../src/cli/campaign/shards.ts'
 import { merge } from '../../../../src/cli/search/merge.ts'
@@ -164,5 +165,36 @@ describe('the stored shards of a benchmark', () => {
     await expect(merged(stored(1), stored(1))).rejects.toEqual(refusal(/shard 1\/2 is given twice/))
     await expect(merged(changed)).rejects.toEqual(refusal(/its checksum is wrong/))
     await expect(merged(stored(2), written('1.json', textOf(first)))).rejects.toEqual(refusal(/merge each kind alone/))
+  })
+})
+
+// The released version wrote them, so they have no `kind`.
+describe.for([
+  ['properties', 'shards', 'failed', { properties: { wasInterrupted: true } }],
+  ['service', 'service-shards', 'passed', { result: { verdict: 'interrupted' } }],
+] as const)('the stored shards of the kind %s', ([kind, archive, outcome, interruption]) => {
+  const one = join(folder, `${kind}-1.json`)
+  const two = join(folder, `${kind}-2.json`)
+  const options = { report: join(folder, kind), json: join(folder, `${kind}.json`) }
+  const merged = (...files: readonly string[]) => merge(files, options, provenance)
+  beforeAll(() => {
+    const path = fileURLToPath(new URL(`../../../released/389249db/${archive}.tar.gz`, import.meta.url))
+    execFileSync('tar', ['-xz'], { cwd: folder, input: readFileSync(path) })
+  })
+
+  test('merge', async () => {
+    await merged(two, one)
+    expect(JSON.parse(readFileSync(options.json, 'utf8'))).toMatchObject({ outcome })
+  })
+
+  test('are refused if one is missing, repeated, interrupted or of another build', async () => {
+    const { shard } = readShardFile(two)
+    const changed = (changes: object) =>
+      written('changed.json', JSON.stringify(withShard({}, { ...shard, ...changes })))
+    const cut = Object.entries(interruption).map(([name, part]) => [name, { ...Object(shard)[name], ...part }])
+    await expect(merged(two)).rejects.toEqual(refusal(/shard 1\/2 is missing/))
+    await expect(merged(one, two, two)).rejects.toEqual(refusal(/shard 2\/2 is given twice/))
+    await expect(merged(one, changed(Object.fromEntries(cut)))).rejects.toEqual(refusal(/2\/2 was interrupted/))
+    await expect(merged(one, changed({ build: '0.0.1+0' }))).rejects.toEqual(refusal(/use one build/))
   })
 })

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest'
+import { exitCodeOf } from '../../../../../src/cli/search/publish.ts'
 import { junitXml } from '../../../../../src/search/junit.ts'
+import { verdictOf } from '../../../../../src/search/result.ts'
 import { unjudgedOf } from '../../../../../src/testing/live/rounds/effects/coverage.ts'
 import { failureOf, suspectsOf } from '../../../../../src/testing/live/rounds/failures/round-failure.ts'
 import { Ledger } from '../../../../../src/testing/live/rounds/ledger.ts'
@@ -84,6 +86,18 @@ test('the JUnit file of an incomplete result has an error, or a skipped case if 
   const result = mergedResult([shard([cell('a', 'passed'), cell('b', 'untried')])], false)
   expect(junitXml(serviceResult(result, 'samsa'))).toMatch(/errors="1".*<error type="incomplete"/s)
   expect(junitXml(serviceResult(result, 'samsa', true))).toMatch(/errors="0".*<skipped message="INCOMPLETE/s)
+})
+
+test.for([
+  ['passed', 'passed', 0],
+  ['not-tested', 'incomplete', 1],
+  ['lost', 'failed', 10],
+  ['crashed', 'failed', 10],
+  ['stuck', 'failed', 11],
+  ['interrupted', 'interrupted', 130],
+] as const)('a test that is %s is a search that is %s, and exits with %i', ([verdict, outcome, code]) => {
+  const result = serviceResult({ ...shard([cell('a', 'passed')]), verdict }, 'samsa', true)
+  expect([verdictOf(result), exitCodeOf(result)]).toEqual([outcome, code])
 })
 
 test('a merge has the widest faults of its shards, even if an older one names no bounds', () => {
