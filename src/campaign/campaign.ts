@@ -5,7 +5,7 @@
  * Seeds are handed out in ascending batches, and a started batch is always finished. A campaign that ends early (by its
  * time limit or Ctrl-C) therefore has the result of a shorter campaign. If a batch crashes its worker, its seeds are
  * run again one by one. A seed that crashes again is reported as a simulator bug, and the campaign continues. An
- * endless loop ends the campaign early, because each seed that reaches it would wait for the timeout.
+ * endless loop ends the campaign early unless it keeps going, because each seed that reaches it would wait for the timeout.
  */
 
 import { CAN_BE_SIMULATED } from '../testing/simulated/application-error.ts'
@@ -28,12 +28,16 @@ export interface CampaignOptions {
   readonly twice: boolean
   /** End with the lowest seed that violates an invariant, and drop the results of later seeds. Default: false. */
   readonly untilFailure?: boolean
+  /** Go on after an endless loop. Default: false. */
+  readonly keepsGoing?: boolean | undefined
   readonly pool: WorkPool
   /** Real time in milliseconds from any origin. It is used only to size batches. */
   readonly nowMs: () => number
   /** Called before each batch; true stops handing out batches. Default: never. */
   readonly shouldStop?: () => boolean
   readonly onProgress?: (progress: CampaignProgress) => void
+  /** Called after each batch, in any order. The next batch waits for it. */
+  readonly onOutcomes?: ((outcomes: readonly SeedOutcome[]) => Promise<void>) | undefined
   /** Receives the hash of each run in seed order. */
   readonly onRunHash?: (hash: string) => void
   /** Called after each batch, and never while an earlier call is pending. The next batch waits for it. */
@@ -90,9 +94,12 @@ class Campaign {
       const batch = { from: this.#next, count: this.#batchSize(), mutant, topology, twice }
       this.#next += batch.count
       const startedMs = nowMs()
-      const outcomes = await this.#run(batch)
+      const outcomes = await runBatch(batch, this.#options.pool, () => {
+        this.#hasLooped = !this.#options.keepsGoing
+      })
       this.#seedMs = (nowMs() - startedMs) / batch.count
       for (const outcome of outcomes) this.#add(outcome)
+      await this.#options.onOutcomes?.(outcomes)
       const { seeds, events, failures, firstFailure, differences } = this.fold
       this.#options.onProgress?.({ seeds, events, failures, firstFailure, differences })
       this.#earlyReport = this.#earlyReport.then(() => this.#options.reportEarly?.(this.fold.settled()))
@@ -124,19 +131,21 @@ class Campaign {
     const size = Math.max(1, Math.min(byTime, fairShare, left, BATCH_SEEDS_MAX))
     return size < left && sharesRunsWithPrevious(this.#next + size, search) ? size + 1 : size
   }
+}
 
-  async #run(batch: SeedBatch): Promise<SeedOutcome[]> {
-    try {
-      return await this.#options.pool.runSeeds(batch)
-    } catch (error) {
-      // Only a seed that fails by itself is reported, so only that may end the campaign.
-      this.#hasLooped ||= error instanceof EndlessLoop && batch.count === 1
-      if (batch.count === 1) return [crashedOutcome(batch.from, error)]
-      const outcomes: SeedOutcome[] = []
-      for (let seed = batch.from; seed < batch.from + batch.count; seed++) {
-        outcomes.push(...(await this.#run({ ...batch, from: seed, count: 1 })))
-      }
-      return outcomes
+/** Never rejects. `onLoop` is called only for a seed that loops by itself, because only such a seed is reported. */
+export async function runBatch(batch: SeedBatch, pool: WorkPool, onLoop?: () => void): Promise<SeedOutcome[]> {
+  try {
+    return await pool.runSeeds(batch)
+  } catch (error) {
+    if (batch.count === 1) {
+      if (error instanceof EndlessLoop) onLoop?.()
+      return [crashedOutcome(batch.from, error)]
     }
+    const outcomes: SeedOutcome[] = []
+    for (let seed = batch.from; seed < batch.from + batch.count; seed++) {
+      outcomes.push(...(await runBatch({ ...batch, from: seed, count: 1 }, pool, onLoop)))
+    }
+    return outcomes
   }
 }

@@ -3,6 +3,7 @@
 import { ExtensionError } from '../extension/extension-error.ts'
 import { Guard } from '../extension/guard.ts'
 import { type LoadedExtension, loadExtension } from '../extension/load-extension.ts'
+import { mutantNames } from '../sim/mutants/combined.ts'
 import type { Mutant } from '../sim/mutants/mutant.ts'
 import type { Plan, PlannedExtension } from '../sim/plan/plan.ts'
 import { wrongUsage } from './command-error.ts'
@@ -50,7 +51,7 @@ export function checkAddsToRun(options: ExtensionOptions, mutant: string | null)
   const extension = extensionIn(options)
   if (extension === undefined || extension.invariants.length > 0) return
   const names = extension.mutants.map(({ name }) => name)
-  if (names.length > 0 && !names.includes(mutant ?? ''))
+  if (names.length > 0 && !mutantNames(mutant).some((name) => names.includes(name)))
     throw refusal(`${extension.file} has no invariants, so it adds nothing without --mutant ${names.join(' or ')}`)
 }
 

@@ -5,6 +5,8 @@
 
 import { type Command, CommanderError } from 'commander'
 import { secrets } from '../real/secrets/secrets.ts'
+import { printable } from '../render/printable.ts'
+import { LedgerError } from '../search/ledger/ledger-error.ts'
 import { CommandError } from './command-error.ts'
 import { ExitCode } from './exit-codes.ts'
 import { operatingMessage } from './operating-errors.ts'
@@ -66,6 +68,10 @@ function keepsResults(command: Command): boolean {
 function report(error: unknown): ExitCode {
   // Commander has already printed it.
   if (error instanceof CommanderError) return isHelpOrVersion(error) ? ExitCode.ok : ExitCode.usage
+  if (error instanceof LedgerError) {
+    sayFailure(printable(error.message))
+    return ExitCode.usage
+  }
   if (error instanceof CommandError) {
     sayFailure(error.message)
     return error.exitCode

@@ -5,6 +5,7 @@ import { mutantNamed } from '../sim/mutants/table.ts'
 import { parsePlan } from '../sim/parse/parse.ts'
 import type { Plan } from '../sim/plan/plan.ts'
 import type { Violation } from '../sim/run/verdict.ts'
+import { isObject, type Json } from '../world/checks.ts'
 import { placeOf } from '../world/problem.ts'
 import { wrongUsage } from './command-error.ts'
 import { lineOfValue, parseJson, repeatedField } from './json-text.ts'
@@ -15,10 +16,12 @@ export function planInFile(path: string, advice: string, mutant?: string): Plan 
   const text = readTextFile(path, advice)
   const json = parseJson(text)
   if ('problem' in json) throw wrongUsage(`${path} is not JSON: ${json.problem}`)
-  const parsed = parsePlan(json.value)
+  // The case file of a ledger has its plan in a field.
+  const root = isObject(json.value) && 'cause' in json.value && 'plan' in json.value ? ['plan'] : []
+  const parsed = parsePlan(root.length === 0 ? json.value : (json.value as Json)['plan'])
   if ('problem' in parsed) {
     if (parsed.at.length > 0) {
-      throw wrongUsage(`${path} is not a plan: line ${lineOfValue(text, parsed.at)}: ${parsed.problem}`)
+      throw wrongUsage(`${path} is not a plan: line ${lineOfValue(text, [...root, ...parsed.at])}: ${parsed.problem}`)
     }
     throw wrongUsage(`${path} is not a plan: ${parsed.problem}; give a seed, or a plan.json that samsa wrote`)
   }

@@ -6,7 +6,9 @@
  */
 
 import type { AnyInvariant as ModelInvariant, Outcome } from '../sim/invariants/invariant.ts'
+import { combinedMutant } from '../sim/mutants/combined.ts'
 import type { Mutant } from '../sim/mutants/mutant.ts'
+import { mutantNamed } from '../sim/mutants/table.ts'
 import type { Topology } from '../sim/plan/topology.ts'
 import { type ExtensionCount, extensionCounter } from '../sim/run/counters.ts'
 import { shown } from '../world/problem.ts'
@@ -46,6 +48,11 @@ export class Guard {
       replace: (rules) =>
         names.reduce((all, rule) => publicRules[rule].install(all, this.#rule(own, rule) as never), rules),
     }
+  }
+
+  /** The name may join several mutants, also built-in ones. Returns undefined if one is unknown. */
+  planted(name: string): Mutant | undefined {
+    return combinedMutant(name, (one) => this.mutantNamed(one) ?? mutantNamed(one))
   }
 
   /** The result has its own state, so it serves one run. */

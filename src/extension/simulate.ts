@@ -1,7 +1,6 @@
 /** The package's `simulate`: a run of the simulator, to which a user's extension can add a mutant and invariants. */
 
 import type { Host } from '../sim/loop/host.ts'
-import { mutantNamed } from '../sim/mutants/table.ts'
 import type { Plan } from '../sim/plan/plan.ts'
 import { unusedParts } from '../sim/report/extension-counts.ts'
 import { type SimulateOptions as RunOptions, simulate as run } from '../sim/run/simulate.ts'
@@ -30,8 +29,8 @@ export async function simulate(planned: Plan, host: Host, given: SimulateOptions
   if (extension === undefined || !isObject(planned)) return await run(planned, host, options)
   const loaded = typeof extension === 'string' ? loadExtension(extension) : checkedExtension(extension, 'the extension')
   const guard = new Guard(loaded)
-  const mutant = guard.mutantNamed(planned.mutant)
-  if (typeof planned.mutant === 'string' && (mutant ?? mutantNamed(planned.mutant)) === undefined) {
+  const mutant = typeof planned.mutant === 'string' ? guard.planted(planned.mutant) : undefined
+  if (typeof planned.mutant === 'string' && mutant === undefined) {
     const hint = didYouMean(
       similar(
         planned.mutant,

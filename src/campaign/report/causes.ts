@@ -5,11 +5,13 @@
  * different invariants first therefore counts more than once, and two bugs that violate the same one count once.
  */
 
+import { causeName } from '../../search/ledger/cause.ts'
 import { categories } from '../../sim/facts/violation.ts'
 import type { ChaosReport } from '../../sim/report/chaos-report.ts'
 import type { Violation } from '../../sim/run/verdict.ts'
 import { findingRank } from '../../verdicts/report/verdict-words.ts'
 import { SAMSA_IN_PROJECT } from '../../world/shell.ts'
+import { causeOf } from '../violation-cause.ts'
 
 export interface Cause {
   /** The invariant and the part of it that was violated. It is the same in every campaign. */
@@ -22,23 +24,16 @@ export interface Cause {
   readonly command: string
 }
 
-/** Any exception violates one of these, so only the message tells two causes apart. */
-const CATCH_ALL_INVARIANTS: readonly string[] = [
-  'assertions of the broker hold',
-  'the broker does not throw',
-  'services do not throw',
-]
-
 /** Returns the causes in the order of their lowest seeds. */
 export function causesOf(
   report: Pick<ChaosReport, 'broken' | 'mutant' | 'seedOptions' | 'samsa' | 'only'>,
 ): readonly Cause[] {
   const causes = new Map<string, Cause & { readonly seeds: number[] }>()
-  for (const { seed, violation } of report.broken) {
-    const name = causeName(violation)
+  for (const { seed, violation, command = replayCommand(seed, report) } of report.broken) {
+    const name = causeName(causeOf(violation))
     const key = `${violation.kind} ${name}`
     const known = causes.get(key)
-    if (known === undefined) causes.set(key, { name, violation, seeds: [seed], command: replayCommand(seed, report) })
+    if (known === undefined) causes.set(key, { name, violation, seeds: [seed], command })
     else known.seeds.push(seed)
   }
   return [...causes.values()]
@@ -66,19 +61,4 @@ export function replayCommand(
 /** The options that make a seed generate the campaign's plan, each with a leading space. */
 export function planOptions({ mutant, seedOptions = '' }: Pick<ChaosReport, 'mutant' | 'seedOptions'>): string {
   return mutant === null ? seedOptions : `${seedOptions} --mutant ${mutant}`
-}
-
-function causeName({ kind, invariant, about, message }: Violation): string {
-  const isCatchAll = kind === 'simulator' || CATCH_ALL_INVARIANTS.includes(invariant)
-  const part = about ?? (isCatchAll ? withoutParticulars(message) : undefined)
-  return part === undefined ? invariant : `${invariant}: ${part}`
-}
-
-/** Removes what differs between two occurrences of one exception: the node, the stack frame and all numbers. */
-function withoutParticulars(message: string): string {
-  const [firstLine = ''] = message.split('\n', 1)
-  return firstLine
-    .replace(/^\w+ \d+: /, '')
-    .replace(/ \(at .*$/, '')
-    .replace(/\d+/g, 'N')
 }

@@ -3,6 +3,7 @@
  * sorted by name. `hash` combines the runs' hashes in seed order and does not depend on the number of jobs.
  */
 
+import type { WithLedger } from '../../search/ledger/summary.ts'
 import {
   countsOf,
   invariantCounts,
@@ -27,7 +28,7 @@ import { neverHappened, wholeRunsOf } from './tally.ts'
 import { excusesJson } from './used-excuses.ts'
 
 /** Returns the report as a value for `JSON.stringify`. */
-export function chaosJson(report: ChaosReport): object {
+export function chaosJson(report: ChaosReport & WithLedger): object {
   const { provenance, broken, shrunk, differences, eventsPerRun } = report
   return {
     seeds: report.seeds,
@@ -58,6 +59,7 @@ export function chaosJson(report: ChaosReport): object {
     checked: Object.fromEntries(checkedInvariants(report).map(({ name, runs }) => [name, runs])),
     eventsPerRun,
     shrunk: shrunk === undefined ? null : shrunkJson(shrunk),
+    ledger: report.ledger,
     ...provenance,
   }
 }
@@ -114,7 +116,8 @@ function violationJson({ seed, mutant, violation, plan }: BrokenSeed): object {
 
 function causeJson({ name, violation, seeds, command }: Cause, report: ChaosReport): object {
   const { category, kind, invariant, message } = violation
-  const shrunk = report.search && shrunkFailuresOf(report).find(({ seed }) => seeds.includes(seed))
+  const shrunk =
+    (report.search || report.furtherShrunk) && shrunkFailuresOf(report).find(({ seed }) => seeds.includes(seed))
   return { category, name, invariant, kind, message, seeds, command, story: shrunk && storyLines(shrunk) }
 }
 

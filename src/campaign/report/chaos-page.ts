@@ -8,6 +8,8 @@ import { abridged, counted, duration, grouped } from '../../render/figures.ts'
 import { countTable, escapeHtml, prose } from '../../render/html.ts'
 import { definitions, folded, pageFrame } from '../../render/page-frame.ts'
 import { TIMELINE_STYLE, timelineTable } from '../../render/timeline.ts'
+import type { WithLedger } from '../../search/ledger/summary.ts'
+import { ledgerSection } from '../../search/ledger/summary-report.ts'
 import { mutantNamed } from '../../sim/mutants/table.ts'
 import { applicationLines, unjudgedOf, warningLines } from '../../sim/report/application-counts.ts'
 import { failureOf } from '../../sim/report/application-failure.ts'
@@ -37,7 +39,7 @@ import { categoryTallies } from './categories.ts'
 import { type Cause, gravestCauses, replayCommand } from './causes.ts'
 import { gapsOf } from './gaps.ts'
 import { givenSection, leftOutClause } from './given-choices.ts'
-import { differenceLines, passClause, sizeLine, summaryLine, verdictLines } from './tally.ts'
+import { differenceLines, passClause, sizeLine, summaryLine, untracedMutants, verdictLines } from './tally.ts'
 import { excusesSection } from './used-excuses.ts'
 
 /**
@@ -70,7 +72,7 @@ function linkTo(failurePage: string, { application }: ChaosReport): string {
 
 interface Section {
   readonly title: string
-  readonly report: ChaosReport
+  readonly report: ChaosReport & WithLedger
   readonly charts: Charts
   /** The HTML of the link to the failure page. */
   readonly link: string
@@ -79,7 +81,10 @@ interface Section {
 function section({ title, report, charts, link }: Section): string {
   const isOfBroker = report.application === undefined
   const isFine = report.broken.length + report.differences.length === 0 && campaignShortfall(report) === undefined
-  const isAsExpected = report.mutant === null ? isFine : report.broken.length > 0 && !failsWithoutMutant(report)
+  const isAsExpected =
+    report.mutant === null
+      ? isFine
+      : report.broken.length > 0 && !failsWithoutMutant(report) && untracedMutants(report).length === 0
   const differences = differenceLines(report).map((line) => `<p>${escapeHtml(line)}</p>`)
   return [
     `<h1 class="${isAsExpected ? 'fine' : 'broken'}">${prose(headline(report))}</h1>`,
@@ -98,6 +103,7 @@ function section({ title, report, charts, link }: Section): string {
     ),
     differences.join(''),
     brokenSection(report),
+    ledgerSection(report.ledger),
     checkedSection(report),
     untestedSection(report),
     isOfBroker ? excusesSection(report) : '',
@@ -143,6 +149,7 @@ function headline(report: ChaosReport): string {
       ? 'Your invariant fails even without the planted bug'
       : 'This build violates an invariant, even without the planted bug'
   }
+  if (untracedMutants(report).length > 0) return `Not every planted bug was caught in ${runs}`
   if (mutant !== null && (report.extension === undefined || missedClause(report) === undefined)) {
     return first === undefined ? `The planted bug was not caught in ${runs}` : 'The planted bug was caught'
   }

@@ -35,7 +35,7 @@ import { givenLines, leftOutCases } from './given-choices.ts'
 import { differenceLines, verdictLines } from './tally.ts'
 
 /** The check that `--twice` adds. */
-const DETERMINISM = 'every seed runs the same way twice'
+export const DETERMINISM = 'every seed runs the same way twice'
 const SEEDS_SHOWN_MAX = 20
 
 export function campaignResult(report: ChaosReport): SearchResult {

@@ -5,9 +5,10 @@
 
 import { abridged, counted, duration, grouped } from '../../render/figures.ts'
 import { printable } from '../../render/printable.ts'
+import { mutantNames } from '../../sim/mutants/combined.ts'
 import { applicationLines, countsOf, warningLines } from '../../sim/report/application-counts.ts'
 import { categoryWords, withVerdict } from '../../sim/report/category-words.ts'
-import type { ChaosReport } from '../../sim/report/chaos-report.ts'
+import { type ChaosReport, shrunkFailuresOf } from '../../sim/report/chaos-report.ts'
 import { noViolationClause, usedLines } from '../../sim/report/extension-counts.ts'
 import { beyondThePromise, clusterEvents, clusterStrikes, strikeWords } from '../../sim/report/fault-and-event-words.ts'
 import { SHORT_RUNS } from '../../sim/run/counters.ts'
@@ -35,6 +36,8 @@ export function verdictLines(report: ChaosReport, saysPass = true): readonly str
   for (const [result, seeds] of seedsByResult) lines.push(`${counted(seeds, 'seed')} ${result}.`)
   if (report.broken.length > 1 && report.application === undefined)
     lines.push(`These failures have ${counted(causesOf(report).length, 'cause')}.`)
+  const untraced = untracedMutants(report)
+  if (untraced.length > 0) lines.push(`No failure was traced to ${untraced.join(' or ')} alone.`)
   if (report.differences.length > 0) {
     lines.push(`${counted(report.differences.length, 'seed')} did not run the same way twice.`)
   }
@@ -45,6 +48,13 @@ export function verdictLines(report: ChaosReport, saysPass = true): readonly str
     lines.push(...shortRunLines(report), ...usedLines(report).map(printable))
   }
   return lines
+}
+
+/** Of several planted bugs in a failed campaign of the broker, those that no shrunk plan has by itself. */
+export function untracedMutants(report: ChaosReport): readonly string[] {
+  const planted = report.application === undefined && report.broken.length > 0 ? mutantNames(report.mutant) : []
+  const traced = shrunkFailuresOf(report).map(({ plan }) => plan.mutant)
+  return planted.length > 1 ? planted.filter((name) => !traced.includes(name)) : []
 }
 
 /** The verdict of a campaign without failures. It does not read as a pass while anything is untried or unjudged. */

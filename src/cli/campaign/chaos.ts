@@ -10,12 +10,13 @@ import { seedsOfShard } from '../../campaign/shards.ts'
 import { applicationOf } from '../../campaign/simulator.ts'
 import type { Shard } from '../../search/shard.ts'
 import type { Provenance } from '../../sim/report/chaos-report.ts'
+import { wrongUsage } from '../command-error.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { checkAddsToRun, ownMutants } from '../extension-option.ts'
-import { knownMutant } from '../known-mutant.ts'
+import { knownMutant, printPlanted } from '../known-mutant.ts'
 import type { Outputs } from '../outputs/outputs.ts'
 import { prepareOutputs } from '../outputs/prepare-outputs.ts'
-import { print } from '../process/standard-output.ts'
+import { checkLedgerOptions } from '../search/ledger-options.ts'
 import { publish } from '../search/publish.ts'
 import { campaignPublication, reportFolder } from './publication.ts'
 import { type ChaosOptions, seedsOfAllShards } from './running/bounds.ts'
@@ -24,6 +25,12 @@ import { storedShard } from './shards.ts'
 
 /** Runs the command and returns its exit code. */
 export async function chaos(options: ChaosOptions, provenance: Provenance): Promise<ExitCode> {
+  checkLedgerOptions(options)
+  if (options.app !== undefined && (options.state !== undefined || options.keepGoing)) {
+    throw wrongUsage(
+      '--state and --keep-going search the broker, and not --app, whose campaign reports each finding anyway; use --complete to try every fault, and --accepted for known findings',
+    )
+  }
   if (options.shard !== undefined) return await runShard(options, options.shard, provenance)
   const { mutant, outputs } = prepare(options)
   const { report, printedSeeds } = await campaignReport(options, mutant, provenance)
@@ -64,6 +71,6 @@ function prepare(options: ChaosOptions): { readonly mutant: string | null; reado
   // A campaign that ends early gets another folder beside this one.
   const defaultReport = reportFolder({}, { mutant, application, from, seeds })
   const outputs = prepareOutputs(options, { defaultReport, reportParts: FAILURE_FILES })
-  if (known !== undefined) print(`The planted bug: ${known.story} (${known.source})`)
+  if (known !== undefined) printPlanted(mutant, ownMutants(options))
   return { mutant, outputs }
 }

@@ -5,6 +5,7 @@ import { BROKERS_MAX, CONTROLLERS_MAX } from '../../sim/swarm/nodes.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { integerIn, keyValue, positiveMinutes } from '../option-values.ts'
 import { provenanceOf } from '../provenance.ts'
+import { addLedgerOptions, type LedgerOptions, mutantsOption } from '../search/ledger-options.ts'
 import { addOutputOptions, jobsOption, shardOption } from '../search/options.ts'
 import type { MergeOptions } from '../search/shard-kind.ts'
 import { repeated } from '../service/edge-values.ts'
@@ -58,12 +59,13 @@ export function addChaos(program: Command, argv: readonly string[], done: Done):
     .description('simulate many seeds with random faults and check invariants, or test a service in any language')
     .option('--app <file>', 'test your own application: the file that exports defineSimulation({ ... })')
     .option('--seeds <n>', 'number of seeds (default: 200, or as many as --minutes allow)', count)
-    .option('--from <seed>', 'the first seed', seed, 1)
+    .option('--from <seed>', 'the first seed; with --state, the default is a random one', seed, 1)
     .addOption(jobsOption('number of parallel runs'))
     .option('--minutes <minutes>', 'stop after this time', positiveMinutes)
-    .option(
-      '--mutant <name>',
-      'plant a known bug in the broker; stops at the first catch unless --seeds or --minutes is given',
+    .addOption(
+      mutantsOption(
+        'plant a known bug in the broker; stops at the first catch unless --seeds, --minutes or --keep-going is given',
+      ),
     )
     .option('--extension <file>', 'add your own mutants and invariants: the file that exports defineExtension({ ... })')
     .option('--only-extension', 'check only the invariants of that file, and not the built-in ones')
@@ -86,7 +88,7 @@ export function addChaos(program: Command, argv: readonly string[], done: Done):
       'inject only these kinds of faults, or the groups process, network, disk, operator or none, separated by commas',
     )
     .addOption(shardOption('seeds or rounds'))
-  addOutputOptions(command, 'a folder in reports/chaos')
+  addOutputOptions(addLedgerOptions(command), 'a folder in reports/chaos')
   addServiceOptions(command).action(async () => {
     // The default holds only for a command that may be incomplete, which its plan decides.
     if (command.getOptionValueSource('time') === 'default')
@@ -96,7 +98,8 @@ export function addChaos(program: Command, argv: readonly string[], done: Done):
       return done(await chaos(command, argv))
     }
     const { chaos } = await import('./chaos.ts')
-    done(await chaos(command.opts<ChaosOptions>(), provenanceOf(argv)))
+    const isFromGiven = command.getOptionValueSource('from') === 'cli'
+    done(await chaos({ ...command.opts<ChaosOptions>(), isFromGiven }, provenanceOf(argv)))
   })
 }
 
@@ -111,8 +114,13 @@ export function addMerge(program: Command, argv: readonly string[], done: Done):
     .option('--strict', 'nothing may stay untried or unjudged; for CI')
     .addOption(allowIncompleteOption())
     .option('--verbose', 'also print the table of sites, and every warning')
+    .option('--state <dir>', 'the arguments are ledgers instead: add them to this one, and print its causes')
   addOutputOptions(command, 'a folder in reports/chaos').action(
-    async (files: readonly string[], options: MergeOptions) => {
+    async (files: readonly string[], { state, ...options }: MergeOptions & Pick<LedgerOptions, 'state'>) => {
+      if (state !== undefined) {
+        const { mergeIntoLedger } = await import('../search/merge-ledgers.ts')
+        return done(await mergeIntoLedger(state, files, options))
+      }
       const { merge } = await import('../search/merge.ts')
       done(await merge(files, options, provenanceOf(argv)))
     },
@@ -132,7 +140,7 @@ export function addReplay(program: Command, done: Done): void {
     )
     .option('--config <file>', CONFIG)
     .option('--set <key=value>', SET, keyValue)
-    .option('--mutant <name>', "plant a known bug in the broker (replaces the plan's own)")
+    .addOption(mutantsOption("plant a known bug in the broker (replaces the plan's own)"))
     .option('--extension <file>', 'your own mutants and invariants (default for a plan: the file that it names)')
     .option('--only-extension', 'check only the invariants of that file, and not the built-in ones')
     .option('--controllers <n>', 'only clusters with this many controllers (1 to 5)', integerIn(1, CONTROLLERS_MAX))

@@ -2,6 +2,7 @@
 
 import type { PlanChoice } from '../../campaign/simulator.ts'
 import { asTyped } from '../../real/shell.ts'
+import { mutantNames } from '../../sim/mutants/combined.ts'
 import type { Topology } from '../../sim/plan/topology.ts'
 import { serviceKinds } from '../../sim/programs/table.ts'
 import { brokersNeededBy } from '../../sim/swarm/given/overrides.ts'
@@ -15,6 +16,8 @@ import { type GivenOptions, givenChoicesIn } from './given-options.ts'
 export interface PlanOptions extends Pick<FindingOptions, 'only' | 'accepted'>, ExtensionOptions, GivenOptions {
   /** A mutant gets the plans of the correct broker, instead of those in which it shows soonest. */
   readonly defaultPlans?: boolean
+  /** `+` joins the names of several. */
+  readonly mutant?: string
   readonly controllers?: number
   readonly brokers?: number
   /** Names, separated by commas. */
@@ -63,7 +66,9 @@ export function brokerPlansOf(options: PlanOptions, base?: Topology): Topology |
   if (brokers === 0 && (topology.workloads ?? topology.services) !== undefined) {
     throw wrongUsage('clients need a broker; give --brokers 1 or more, or omit it')
   }
-  return Object.keys(topology).length === 0 ? undefined : topology
+  if (Object.keys(topology).length > 0) return topology
+  // Several mutants have no kind of cluster in which all of them show soonest.
+  return new Set(mutantNames(options.mutant ?? null)).size > 1 ? 'default' : undefined
 }
 
 /** The command-line options that make a seed generate the same plan again, each with a leading space. */

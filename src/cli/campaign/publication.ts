@@ -11,6 +11,8 @@ import { campaignResult, judgedLines } from '../../campaign/report/search-result
 import { brokenLines, differenceLines, sizeLine, tallyLines } from '../../campaign/report/tally.ts'
 import { isFurtherPlan } from '../../real/outputs/report-files.ts'
 import { counted } from '../../render/figures.ts'
+import type { WithLedger } from '../../search/ledger/summary.ts'
+import { ledgerLines } from '../../search/ledger/summary-report.ts'
 import { unjudgedOf } from '../../sim/report/application-counts.ts'
 import { type ChaosReport, shrunkFailuresOf } from '../../sim/report/chaos-report.ts'
 import { storyLines } from '../../sim/report/story.ts'
@@ -21,9 +23,12 @@ import type { OutputOptions } from '../search/options.ts'
 import type { Publication } from '../search/publish.ts'
 import { isFolder } from '../text-file.ts'
 
+/** File systems limit the length of a name, and several mutants have a long one. */
+export const MUTANT_LENGTH_MAX = 120
+
 /** `printedSeeds` are those whose findings have been printed already. */
 export function campaignPublication(
-  report: ChaosReport,
+  report: ChaosReport & WithLedger,
   { verbose }: OutputOptions,
   printedSeeds?: readonly number[],
 ): Publication {
@@ -41,7 +46,9 @@ export function campaignPublication(
     },
     lines: ({ places, paths }) => [
       ...explanationLines(report, printedSeeds),
-      ...(isOfBroker || verbose ? [...reportLines(report), ...watchLines(places)] : coverageLines(report)),
+      ...(isOfBroker || verbose
+        ? [...reportLines(report), ...ledgerLines(report.ledger), ...watchLines(places)]
+        : coverageLines(report)),
       ...paths,
       ...(isOfBroker ? [] : closingLines(report)),
     ],
@@ -53,7 +60,10 @@ export function reportFolder(
   options: OutputOptions,
   { mutant, application, from, seeds }: Pick<ChaosReport, 'mutant' | 'application' | 'from' | 'seeds'>,
 ): string {
-  const name = application === undefined ? (mutant ?? 'correct') : basename(application).replace(/(\.sim)?\.\w+$/, '')
+  const name =
+    application === undefined
+      ? (mutant?.slice(0, MUTANT_LENGTH_MAX) ?? 'correct')
+      : basename(application).replace(/(\.sim)?\.\w+$/, '')
   return options.report ?? `reports/chaos/${name}-seeds-${from}-to-${from + Math.max(seeds, 1) - 1}`
 }
 

@@ -7,9 +7,11 @@ import { seedsByCause } from '../../campaign/report/application/seed-findings.ts
 import { planOptions } from '../../campaign/report/causes.ts'
 import { mergeShards, type SeedRange, type ShardTotals, seedsOfShard } from '../../campaign/shards.ts'
 import { applicationOf, extensionOf, type PlanChoice } from '../../campaign/simulator.ts'
+import { causeOf } from '../../campaign/violation-cause.ts'
 import { extensionDigest } from '../../extension/load-extension.ts'
 import { samsaCommand } from '../../real/samsa-command.ts'
 import { checksumOf } from '../../search/checksum.ts'
+import { causeId } from '../../search/ledger/cause.ts'
 import type { Shard, StoredShard } from '../../search/shard.ts'
 import { countsOf } from '../../sim/report/application-counts.ts'
 import type { ChaosReport, ShrunkFailure } from '../../sim/report/chaos-report.ts'
@@ -94,9 +96,12 @@ function mergedReport(shards: readonly ShardResult[], { options, provenance, isO
   const totals = mergeShards(shards)
   const { file: application, search } = applicationOf(topology) ?? {}
   const failed = totals.failures.map(({ seed, violations }) => ({ seed, violation: violations[0]! }))
+  // Only a campaign that has kept going has that field.
+  const isByCause = shards.some(({ furtherShrunk }) => furtherShrunk !== undefined)
+  const idOf = ({ violation }: ShrunkFailure) => (isByCause ? causeId(causeOf(violation)) : '')
   const explained =
     application === undefined
-      ? all.slice(0, 1)
+      ? all.filter((each) => each === all.find((other) => idOf(other) === idOf(each)))
       : seedsByCause(failed, search).flatMap(([first]) => all.find(({ seed }) => seed === first!.seed) ?? [])
   const folder = reportFolder(options, { ...campaign, application })
   const [shrunk, ...furtherShrunk] = explained.map((failure, rank) => savedIn(folder, failure, rank))
@@ -112,7 +117,7 @@ function mergedReport(shards: readonly ShardResult[], { options, provenance, isO
     wasInterrupted: false,
     provenance,
     shrunk,
-    furtherShrunk,
+    ...((isByCause || application !== undefined) && { furtherShrunk }),
     // The seeds of another build mean other plans.
     simulator: isOwn ? realSimulator() : undefined,
   })

@@ -4,6 +4,7 @@ import { type Command, Option } from 'commander'
 import type { ExitCode } from '../exit-codes.ts'
 import { integerIn, secondsUpTo } from '../option-values.ts'
 import { provenanceOf } from '../provenance.ts'
+import { addLedgerOptions, mutantsOption } from '../search/ledger-options.ts'
 import { addOutputOptions, jobsOption, shardOption } from '../search/options.ts'
 import type { PropertiesOptions } from './properties.ts'
 
@@ -25,8 +26,12 @@ export function addProperties(program: Command, argv: readonly string[], done: (
         .argParser(integerIn(1, 1e9))
         .conflicts('time'),
     )
-    .option('--seed <seed>', 'the seed of the first round; each further round takes the next', integerIn(0, 2 ** 33), 1)
-    .option('--mutant <name>', 'plant a known bug; stops at the first catch unless --rounds is given')
+    .option(
+      '--seed <seed>',
+      'the seed of the first round; each further round takes the next (default: 1, or with --state a random one)',
+      integerIn(0, 2 ** 33),
+    )
+    .addOption(mutantsOption('plant a known bug; stops at the first catch unless --rounds or --keep-going is given'))
     .option(
       '--extension <file>',
       'add your own mutants, invariants and properties: the file that exports defineExtension({ ... })',
@@ -36,7 +41,7 @@ export function addProperties(program: Command, argv: readonly string[], done: (
     .option('--list', 'print the properties with their guarantees and parts, and run nothing')
     .addOption(jobsOption('number of parallel rounds'))
     .addOption(shardOption('rounds'))
-  addOutputOptions(command, 'a folder in reports/properties').action(
+  addOutputOptions(addLedgerOptions(command), 'a folder in reports/properties').action(
     async (selection: readonly string[], options: PropertiesOptions) => {
       const { properties } = await import('./properties.ts')
       done(await properties(selection, options, provenanceOf(argv)))

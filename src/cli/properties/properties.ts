@@ -10,9 +10,10 @@ import type { Provenance } from '../../sim/report/chaos-report.ts'
 import { wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
 import { type ExtensionOptions, extensionIn, ownMutants } from '../extension-option.ts'
-import { knownMutant } from '../known-mutant.ts'
+import { knownMutant, printPlanted } from '../known-mutant.ts'
 import { prepareOutputs } from '../outputs/prepare-outputs.ts'
 import { print } from '../process/standard-output.ts'
+import { checkLedgerOptions, type LedgerOptions } from '../search/ledger-options.ts'
 import type { OutputOptions } from '../search/options.ts'
 import { publish } from '../search/publish.ts'
 import { defaultFolder, propertiesPublication } from './publication.ts'
@@ -20,11 +21,11 @@ import { runSearch } from './run-search.ts'
 import { availableProperties, leftOutOf, selectedProperties } from './selected-properties.ts'
 import { storedShard } from './shards.ts'
 
-export interface PropertiesOptions extends OutputOptions, ExtensionOptions {
+export interface PropertiesOptions extends OutputOptions, ExtensionOptions, LedgerOptions {
   /** In seconds. */
   readonly time?: number
   readonly rounds?: number
-  readonly seed: number
+  readonly seed?: number
   readonly mutant?: string
   readonly shrink: boolean
   readonly list?: boolean
@@ -42,19 +43,38 @@ export async function properties(
   const isAlone = options.onlyExtension === true
   const selected = selectedProperties(selection, availableProperties(own, isAlone))
   if (options.list) return list(selected, options)
-  const { seed, rounds, time, shard, jobs, shrink } = options
+  checkLedgerOptions(options)
+  const { seed = 1, rounds, time, shard, jobs, shrink, state, keepGoing: keepsGoing } = options
   const mutant = options.mutant === undefined ? undefined : knownMutant(options.mutant, ownMutants(options))
   const timeMs = time === undefined ? undefined : time * 1000
   const extension = own && { file: own.file, isAlone }
-  const choice: SearchChoice = { selection, seed, rounds, timeMs, mutant: mutant?.name ?? null, extension }
+  const choice: SearchChoice = {
+    selection,
+    seed,
+    rounds,
+    timeMs,
+    mutant: mutant?.name ?? null,
+    extension,
+    keepsGoing,
+    state,
+  }
   const leftOut = own === undefined ? [] : leftOutOf(own, selected, choice.mutant)
   if (shard !== undefined && rounds !== undefined && shard.count > shardsMax(selected.length, rounds))
     throw wrongUsage(`these rounds cannot be split into ${shard.count} shards; give more rounds or fewer shards`)
   const defaultReport = defaultFolder({ choice, shard })
   const outputs = prepareOutputs(options, { defaultReport, reportParts: FAILURE_FILES })
-  if (mutant !== undefined) print(printable(`The planted bug: ${mutant.story} (${mutant.source})`))
+  printPlanted(choice.mutant, ownMutants(options))
   if (leftOut.length > 0) print(printable(`Not selected from ${own?.file}: ${leftOut.join(', ')}.`))
-  const report = await runSearch({ choice, properties: selected, shard, jobs, shrinks: shrink, provenance })
+  const isSeedGiven = options.seed !== undefined
+  const report = await runSearch({
+    choice,
+    properties: selected,
+    shard,
+    jobs,
+    shrinks: shrink,
+    isSeedGiven,
+    provenance,
+  })
   return await publish(
     { ...propertiesPublication(report), shard: shard && storedShard(report, shard) },
     options,

@@ -11,7 +11,7 @@ import { resultLines } from '../../properties/report/text.ts'
 import { verdictLine, verdictOf } from '../../properties/report/verdict.ts'
 import { PLAN_FILE, type ReportFiles, reportFiles } from '../../real/outputs/report-files.ts'
 import { printable } from '../../render/printable.ts'
-import { watchLines } from '../campaign/publication.ts'
+import { MUTANT_LENGTH_MAX, watchLines } from '../campaign/publication.ts'
 import { withFailure } from '../plan-file.ts'
 import type { Publication } from '../search/publish.ts'
 
@@ -24,7 +24,7 @@ const FAILED_AS_PLANTED = 'FAILED: as it should with a planted bug.'
 export function defaultFolder({ choice, shard }: Pick<PropertiesReport, 'choice' | 'shard'>): string {
   const parts = [
     choice.selection.join('-').slice(0, SELECTION_LENGTH_MAX) || 'all',
-    ...(choice.mutant === null ? [] : [choice.mutant]),
+    ...(choice.mutant === null ? [] : [choice.mutant.slice(0, MUTANT_LENGTH_MAX)]),
     `seed-${choice.seed}`,
     ...(shard === undefined ? [] : [`shard-${shard.index}-of-${shard.count}`]),
   ]
@@ -55,7 +55,7 @@ function filesOf(report: PropertiesReport, json: object): ReportFiles {
   const plan = run && withFailure(run.plan, run)
   // An extension cannot run in a browser.
   const link =
-    shown && plan?.extension === undefined && isLabBuilt() ? { property: shown.name, file: FAILURE_PAGE } : undefined
+    shown && plan?.extension === undefined && isLabBuilt() ? { failure: shown.failure, file: FAILURE_PAGE } : undefined
   return {
     ...reportFiles(() => propertiesPage(report, link), json),
     [PLAN_FILE]: plan && (() => planText(plan)),

@@ -5,6 +5,7 @@ import { type Description, guarantees } from '../../properties/harness/property.
 import { selectedBy } from '../../properties/harness/selection.ts'
 import { allProperties, isOfCluster, OWN_INVARIANTS, ownProperties } from '../../properties/runner/catalog.ts'
 import { printable } from '../../render/printable.ts'
+import { mutantNames } from '../../sim/mutants/combined.ts'
 import { wrongUsage } from '../command-error.ts'
 import { refusal } from '../user-files.ts'
 
@@ -50,7 +51,7 @@ export function leftOutOf(
   const mutants = extension.mutants.map(({ name }) => name)
   if (
     leftOut.length < own.length ||
-    mutants.includes(mutant ?? '') ||
+    mutantNames(mutant).some((name) => mutants.includes(name)) ||
     (selected.some(isOfCluster) && extension.invariants.length > 0)
   )
     return leftOut

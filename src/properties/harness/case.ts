@@ -11,6 +11,8 @@ export interface CaseResult {
   /** All states that the case has reached, also those that the property does not name. */
   readonly states: ReadonlySet<string>
   readonly failure: { readonly error: unknown; readonly story: Story } | undefined
+  /** See `Transcript`. They end at the failure. */
+  readonly told: readonly string[]
 }
 
 /** Only one case may run at a time in a thread. */
@@ -24,7 +26,9 @@ export async function runCase(
   const { setUp, tell, note } = transcript
   const context: Case = { reach: (state) => void states.add(state), setUp, tell, note, ...given }
   let failure: CaseResult['failure']
+  let told: readonly string[] | undefined
   const fail = (error: unknown): void => {
+    told ??= [...transcript.told]
     failure ??= { error, story: transcript.storyOf(error, property.statement) }
   }
   Violation.onCreated = fail
@@ -41,5 +45,5 @@ export async function runCase(
   process.off('unhandledRejection', fail)
   Violation.onCreated = undefined
   if (!hasEnded) fail(new Violation('the last step waits for a promise that never settles'))
-  return { states, failure }
+  return { states, failure, told: told ?? transcript.told }
 }

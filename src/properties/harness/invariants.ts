@@ -14,7 +14,9 @@ export function enforce(model: Model, invariants: readonly AnyInvariant[], telli
     checked: () => undefined,
     excused: () => undefined,
     violated(problem, fact) {
-      throw new Violation(narrator?.judge(problem, fact) ?? problem.message, { expected: statement, invariant: name })
+      const identity = { check: name, clause: problem.about ?? null }
+      const message = narrator?.judge(problem, fact) ?? problem.message
+      throw new Violation(message, { expected: statement, invariant: name, identity })
     },
   }))
 }

@@ -1,6 +1,7 @@
 /** What every property declares, so that `npm test` and `npm run test:properties` can select, run and report it, and its checks. */
 
 import type fc from 'fast-check'
+import type { Cause } from '../../search/ledger/cause.ts'
 import { differenceOf } from '../../sim/invariants/findings.ts'
 import type { Rules } from '../../sim/mutants/rules.ts'
 import { inWords, listed, spaced } from './words.ts'
@@ -59,9 +60,13 @@ export class Violation extends Error {
   readonly expected: string | undefined
   /** The name of the simulator's invariant that has found it. */
   readonly invariant: string | undefined
+  /** Default: the call that has made the check. */
+  readonly identity: Cause | undefined
 
-  constructor(message: string, { expected, invariant }: Partial<Pick<Violation, 'expected' | 'invariant'>> = {}) {
+  constructor(message: string, given: Partial<Pick<Violation, 'expected' | 'invariant' | 'identity'>> = {}) {
     super(message)
+    const { expected, invariant, identity } = given
+    this.identity = identity
     this.expected = expected
     this.invariant = invariant
     Violation.onCreated?.(this)

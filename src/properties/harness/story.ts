@@ -31,8 +31,17 @@ export class Transcript {
   readonly #start = { action: 'everything starts', effects: [] as string[] }
   readonly #steps: { readonly action: string; readonly effects: string[] }[] = []
 
-  readonly setUp = (text: string): void => void this.#setup.push(text)
-  readonly tell = (action: string): void => void this.#steps.push({ action, effects: [] })
+  /** The lines of the setup and the actions, in their order. Two runs with the same lines are taken for the same case. */
+  readonly told: string[] = []
+
+  readonly setUp = (text: string): void => {
+    this.#setup.push(text)
+    this.told.push(text)
+  }
+  readonly tell = (action: string): void => {
+    this.#steps.push({ action, effects: [] })
+    this.told.push(action)
+  }
   readonly note = (text: string): void => void (this.#steps.at(-1) ?? this.#start).effects.push(text)
 
   /** `statement` is what was expected, unless the violation is more exact. The start is shown only if it fails. */

@@ -1,9 +1,11 @@
 /** Runs one property round by round, and keeps what was tried. A round depends only on its seed and the mutant. */
 
 import fc from 'fast-check'
+import { type Cause, isSameCause } from '../../search/ledger/cause.ts'
 import type { Mutant } from '../../sim/mutants/mutant.ts'
 import { allRules, type Rules } from '../../sim/mutants/rules.ts'
-import { runCase } from './case.ts'
+import { type CaseResult, runCase } from './case.ts'
+import { failureCause } from './failure-cause.ts'
 import type { Property } from './property.ts'
 import type { Story } from './story.ts'
 import { cpuSeconds } from './watchdog.ts'
@@ -17,6 +19,8 @@ export interface Failure {
   readonly seed: number
   readonly error: unknown
   readonly story: Story
+  readonly cause: Cause
+  readonly input: unknown
 }
 
 export interface TrialOptions {
@@ -25,6 +29,8 @@ export interface TrialOptions {
   readonly mutant?: Mutant | undefined
   /** Default: true. */
   readonly shrinks?: boolean
+  /** Whether a smaller case must fail for the same cause. Default: any failure will do. */
+  readonly keepsCause?: boolean | undefined
 }
 
 export class Trial {
@@ -37,7 +43,6 @@ export class Trial {
   cases = 0
   cpuSeconds = 0
   failure: Failure | undefined
-  #failingInput: unknown
 
   constructor(property: Property, options: TrialOptions) {
     this.property = property
@@ -58,7 +63,7 @@ export class Trial {
     const startSeconds = cpuSeconds() - this.cpuSeconds
     let shrinksLeft = Math.max(SHRINK_ROUNDS_MAX * cases, SHRINK_CASES_MIN)
     const property = fc.asyncProperty(inputs, async (input) => {
-      if (this.failure !== undefined) return shrinksLeft-- <= 0 || !(await this.#run(input, seed)).failure
+      if (this.failure !== undefined) return shrinksLeft-- <= 0 || (await this.#run(input, seed)).failure === undefined
       const { states, failure } = await this.#run(input, seed)
       for (const [state, count] of this.reached) if (states.has(state)) this.reached.set(state, count + 1)
       this.cases++
@@ -66,14 +71,21 @@ export class Trial {
       return failure === undefined
     })
     await fc.check(property, { seed: scattered(seed), numRuns: cases, endOnFailure: this.options.shrinks === false })
-    if (this.failure !== undefined) await this.#run(this.#failingInput, seed, true)
+    if (this.failure !== undefined) await this.#run((this.failure as Failure).input, seed, true)
+  }
+
+  /** Runs a case of an earlier trial, and leaves this trial as it is. */
+  runAgain(input: unknown): Promise<CaseResult> {
+    return runCase(this.property, input, { rules: this.#rules, isTold: true })
   }
 
   async #run(input: unknown, seed: number, isTold = false) {
     const result = await runCase(this.property, input, { rules: this.#rules, isTold })
     if (result.failure === undefined) return result
-    this.failure = { seed, ...result.failure }
-    this.#failingInput = input
+    const cause = failureCause(result.failure.error, this.property)
+    if (this.options.keepsCause && !isSameCause(this.failure?.cause ?? cause, cause))
+      return { ...result, failure: undefined }
+    this.failure = { seed, cause, input, ...result.failure }
     return result
   }
 }

@@ -1,7 +1,7 @@
 /** A run of `samsa properties` as JSON, for programs. Fields may be added, but never renamed. Times are in milliseconds. */
 
 import { extensionGapsOf, isOfMutant, type PropertyResult, unreachedOf } from '../runner/result.ts'
-import { type PropertiesReport, repeatCommand } from './properties-report.ts'
+import { type FailedResult, type PropertiesReport, repeatCommand } from './properties-report.ts'
 import { resultsOf, summaryOf, verdictOf } from './verdict.ts'
 
 /** Returns the report as a value for `JSON.stringify`. */
@@ -25,6 +25,7 @@ export function propertiesJson(report: PropertiesReport): object {
       return { name, result, cases, properties: results.map((each) => each.name) }
     }),
     properties: report.results.map((result) => propertyJson(result, report)),
+    ledger: report.ledger,
     ...report.provenance,
   }
 }
@@ -43,16 +44,16 @@ function propertyJson(result: PropertyResult, report: PropertiesReport): object 
     reached: Object.fromEntries(states.filter((state) => state.cases > 0).map((state) => [state.name, state.cases])),
     unreached: unreachedOf(result),
     unused: extensionGapsOf(result),
-    failure:
-      failure === undefined
-        ? null
-        : {
-            seed: failure.seed,
-            kind: failure.kind,
-            isOfMutant: isOfMutant(failure),
-            message: failure.message,
-            story: failure.story,
-            command: repeatCommand({ ...result, failure }, report),
-          },
+    failure: failure === undefined ? null : failureJson({ ...result, failure }, report),
+    causes: result.causes?.map((each) => ({
+      rounds: each.rounds,
+      ...failureJson({ ...result, failure: each.failure }, report),
+    })),
   }
+}
+
+function failureJson(result: FailedResult, report: PropertiesReport): object {
+  const { seed, kind, cause, message, story, mutant } = result.failure
+  const command = repeatCommand(result, report)
+  return { seed, kind, cause, isOfMutant: isOfMutant(result.failure), mutant, message, story, command }
 }

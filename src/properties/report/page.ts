@@ -3,14 +3,16 @@
 import { counted, duration, grouped } from '../../render/figures.ts'
 import { escapeHtml, prose } from '../../render/html.ts'
 import { definitions, folded, pageFrame } from '../../render/page-frame.ts'
+import { ledgerSection } from '../../search/ledger/summary-report.ts'
 import { mutantNamed } from '../../sim/mutants/table.ts'
-import type { PropertyResult } from '../runner/result.ts'
-import { type FailedResult, failedOf, type PropertiesReport, repeatCommand, titleOf } from './properties-report.ts'
+import type { PropertyResult, RoundFailure } from '../runner/result.ts'
+import { type FailedResult, type PropertiesReport, repeatCommand, shownOf, titleOf } from './properties-report.ts'
+import { causeLines } from './text.ts'
 import { guaranteeStatements, resultsOf, summaryOf, type Verdict, verdictOf } from './verdict.ts'
 
 /** The page that shows the run of a property's failure in the browser. */
 export interface FailurePage {
-  readonly property: string
+  readonly failure: RoundFailure
   readonly file: string
 }
 
@@ -32,7 +34,8 @@ export function propertiesPage(report: PropertiesReport, failurePage?: FailurePa
     `<p>${prose(outcome === 'failed' ? `Failed: ${text}` : text)}</p>`,
     `<p class="soft">${prose(`Checked: ${titleOf(report)}, from seed ${report.choice.seed}, in ${duration(report.wallMs)}.`)}</p>`,
     mutantSection(report.choice.mutant),
-    ...failedOf(report).map((result) => failureSection(result, report, failurePage)),
+    ...shownOf(report).map((result) => failureSection(result, report, failurePage)),
+    ledgerSection(report.ledger),
     table('Guarantees', 'guarantee', 'A property may count for several guarantees.', guaranteeRows(report)),
     table('The parts alone', 'property', PARTS_NOTE, ofParts.map(propertyRow)),
     table('The whole cluster', 'property', CLUSTER_NOTE, ofCluster.map(propertyRow)),
@@ -54,9 +57,10 @@ function mutantSection(name: string | null): string {
 
 function failureSection(result: FailedResult, report: PropertiesReport, page: FailurePage | undefined): string {
   const { name, statement, failure } = result
-  const lines = (failure.story.length > 0 ? failure.story : [`Happened: ${failure.message}`]).map(storyLine)
+  const told = failure.story.length > 0 ? failure.story : [`Happened: ${failure.message}`]
+  const lines = [...causeLines(result, report), ...told].map(storyLine)
   const link =
-    page?.property === name
+    page?.failure === failure
       ? `<p><a href="${escapeHtml(page.file)}"><b>Watch it happen</b></a>: the brokers run it again in your browser, step by step.</p>`
       : ''
   return `<h2 id="${escapeHtml(name)}">${escapeHtml(name)} failed</h2>

@@ -1,10 +1,12 @@
 /** A run of `samsa properties` as the cases of a search. Each property is a case, and a run without a verdict has a further one. */
 
 import type { Case, SearchResult } from '../../search/result.ts'
-import { extensionGapsOf, type PropertyResult, unreachedOf } from '../runner/result.ts'
+import { extensionGapsOf, failuresOf, type PropertyResult, unreachedOf } from '../runner/result.ts'
 import { type PropertiesReport, titleOf } from './properties-report.ts'
 import { failureLines } from './text.ts'
 import { verdictOf } from './verdict.ts'
+
+const KINDS_GRAVEST_FIRST = ['simulator', 'safety', 'liveness']
 
 export function propertiesResult(report: PropertiesReport): SearchResult {
   const { results, choice, provenance, wallMs } = report
@@ -16,7 +18,7 @@ export function propertiesResult(report: PropertiesReport): SearchResult {
     wallMs,
     properties: { seed: choice.seed, command: provenance.command },
     cases: [
-      ...results.map((result) => caseOf(result, report)),
+      ...results.map((result) => caseOf(result, report, outcome === 'incomplete')),
       ...(isUnfinished ? [{ name: 'the run is complete', outcome, message }] : []),
     ],
     warnings: results
@@ -25,13 +27,17 @@ export function propertiesResult(report: PropertiesReport): SearchResult {
   }
 }
 
-function caseOf(result: PropertyResult, report: PropertiesReport): Case {
+function caseOf(result: PropertyResult, report: PropertiesReport, isIncomplete: boolean): Case {
   const { name, cases, failure } = result
   const timeMs = Math.round(result.busyMs)
   const [gap] = extensionGapsOf(result)
   if (failure === undefined && gap !== undefined) return { name, outcome: 'skipped', message: gap }
   if (failure === undefined)
     return cases > 0 ? { name, timeMs, outcome: 'passed' } : { name, outcome: 'skipped', message: 'no case was run' }
-  const { kind, message } = failure
-  return { name, timeMs, outcome: 'failed', kind, message, lines: failureLines({ ...result, failure }, report) }
+  // If only some of the planted bugs were caught, the others decide the verdict.
+  if (isIncomplete) return { name, timeMs, outcome: 'passed', message: 'it has caught a planted bug' }
+  const failures = failuresOf(result)
+  const { kind, message } = KINDS_GRAVEST_FIRST.flatMap((each) => failures.filter((one) => one.kind === each))[0]!
+  const lines = failures.flatMap((each) => failureLines({ ...result, failure: each }, report))
+  return { name, timeMs, outcome: 'failed', kind, message, lines }
 }

@@ -1,6 +1,7 @@
 /** The verdict of a run of `samsa properties`. It is a pass only if every selected property was tried and held, with no planted bug. */
 
 import { abridged, counted, grouped } from '../../render/figures.ts'
+import { mutantNames } from '../../sim/mutants/combined.ts'
 import { idleRules } from '../../sim/report/extension-counts.ts'
 import type { Guarantee } from '../harness/property.ts'
 import { extensionGapsOf, isOfMutant, type PropertyResult, usedIn } from '../runner/result.ts'
@@ -36,15 +37,28 @@ export function verdictOf(report: PropertiesReport): Verdict {
   const failed = failedOf(report)
   const tried = `${counted(summaryOf(results).cases, 'case')} of ${propertyCount(results.filter(wasTried).length)}`
   if (report.wasInterrupted)
-    return { outcome: 'interrupted', text: `There is no verdict; ${failed.length} failed in ${tried}.` }
+    return { outcome: 'interrupted', text: `There is no verdict; ${distinctNames(failed).length} failed in ${tried}.` }
   const real = failed.filter(({ failure }) => !isOfMutant(failure))
   if (real.length > 0) {
     const isUnfinished = real.some(({ failure }) => failure.kind === 'simulator')
     const without = choice.mutant === null ? '' : ', even without the planted bug'
     const cause = isUnfinished ? '. That is a bug in samsa itself, so please report it' : without
-    return { outcome: 'failed', text: `${real.length} of ${propertyCount(results.length)} (${namesOf(real)})${cause}.` }
+    return {
+      outcome: 'failed',
+      text: `${distinctNames(real).length} of ${propertyCount(results.length)} (${namesOf(real)})${cause}.`,
+    }
   }
-  if (failed.length > 0) return { outcome: 'caught', text: `${namesOf(failed)} found the planted bug, in ${tried}.` }
+  const planted = mutantNames(choice.mutant)
+  const missed = planted.filter((name) => !failed.some(({ failure }) => failure.mutant === name))
+  if (failed.length > 0) {
+    const bugs =
+      planted.length === 1
+        ? 'the planted bug'
+        : `${planted.length - missed.length} of the ${planted.length} planted bugs`
+    const text = `${namesOf(failed)} found ${bugs}, in ${tried}.`
+    if (missed.length === 0) return { outcome: 'caught', text }
+    return { outcome: 'incomplete', text: `${text} No failure was traced to ${missed.join(' or ')} alone. Run longer.` }
+  }
   const shortfalls = shortfallsOf(report)
   if (shortfalls.length > 0) return { outcome: 'incomplete', text: shortfalls.join(' ') }
   const where = report.shard === undefined ? '' : ' in this shard'
@@ -111,6 +125,9 @@ function hasChecked(result: PropertyResult): boolean {
 }
 
 function namesOf(results: readonly PropertyResult[]): string {
-  const names = results.map(({ name }) => name)
-  return abridged(names, NAMES_SHOWN_MAX)
+  return abridged(distinctNames(results), NAMES_SHOWN_MAX)
+}
+
+function distinctNames(results: readonly PropertyResult[]): readonly string[] {
+  return [...new Set(results.map(({ name }) => name))]
 }

@@ -13,7 +13,7 @@ export class ExtendedRound {
   readonly counts = new Map<string, number>()
   #guard: Guard
 
-  /** A mutant that the file does not have is left to the caller. @throws {ExtensionError} */
+  /** `mutant` is known, to the file or to samsa. @throws {ExtensionError} */
   constructor(file: string, described: Description, mutant: string | null) {
     const newGuard = () => new Guard(loadExtension(file), this.counts)
     this.#guard = newGuard()
@@ -25,7 +25,7 @@ export class ExtendedRound {
         // The round has no verdict any more, so shrinking it would be a waste.
         if (this.mistake !== undefined) return
         this.#guard = newGuard()
-        const rules = this.#guard.mutantNamed(mutant)?.replace(allRules) ?? context.rules
+        const rules = mutant === null ? context.rules : this.#guard.planted(mutant)!.replace(allRules)
         return property.check(input, { ...context, rules })
       },
     }

@@ -2,6 +2,7 @@
 
 import fc from 'fast-check'
 import { nodeHost } from '../../campaign/node-host.ts'
+import { causeOf, withoutParticulars } from '../../campaign/violation-cause.ts'
 import type { AnyProperty } from '../../extension/extension.ts'
 import type { Guard } from '../../extension/guard.ts'
 import { OWN_CHECK, PropertyCase } from '../../extension/property-case.ts'
@@ -53,7 +54,8 @@ export function ownProperty(property: AnyProperty, guardOfCase: () => Guard): Pr
     const violation = await running.drive(host, () => sequences.check(input, { ...context, tell }))
     if (violation === undefined) return
     const { invariant, message } = violation
-    throw new Violation(message, invariant === OWN_CHECK ? {} : { expected: invariant })
+    if (invariant !== OWN_CHECK) throw new Violation(message, { expected: invariant, identity: causeOf(violation) })
+    throw new Violation(message, { identity: { check: name, clause: withoutParticulars(message) } })
   }
   return { ...sequences, check }
 }

@@ -1,5 +1,6 @@
 /** What a property has tried and found. It is plain data, because it is sent between threads and stored in the files of shards. */
 
+import { type Cause, causeId } from '../../search/ledger/cause.ts'
 import type { Plan } from '../../sim/plan/plan.ts'
 import { uncheckedParts } from '../../sim/report/extension-counts.ts'
 import type { Violation, ViolationKind } from '../../sim/run/verdict.ts'
@@ -11,6 +12,7 @@ export interface RoundFailure {
   readonly mutant: string | null
   /** A case that never ends is `liveness`, and a worker that dies is `simulator`. */
   readonly kind: ViolationKind
+  readonly cause: Cause
   /** What happened, in one sentence. */
   readonly message: string
   /** The lines that tell the shrunk case. Before shrinking, there are none. */
@@ -19,6 +21,18 @@ export interface RoundFailure {
   readonly wasAborted?: true
   /** The shrunk run of a whole cluster. */
   readonly run?: { readonly plan: Plan; readonly violation: Violation; readonly hash: string }
+  /** The shrunk case of a part, if it was asked for and JSON can hold it. */
+  readonly steps?: { readonly input: unknown; readonly told: readonly string[] } | undefined
+  /** Set if the case is one that a ledger has saved. This build may draw other cases from its seed. */
+  readonly isSaved?: true
+}
+
+/** The failures of one property for one cause. */
+export interface CauseTally {
+  /** One that has a story, or else that of the lowest seed. */
+  readonly failure: RoundFailure
+  /** How many rounds have failed. A replay is no round. */
+  readonly rounds: number
 }
 
 /** Of one round or many. The figures leave out shrinking. */
@@ -35,6 +49,10 @@ export interface Tally {
   readonly mistake?: string | undefined
   /** That of the lowest seed. */
   readonly failure?: RoundFailure | undefined
+  /** Set if a failure does not end its property. */
+  readonly causes?: readonly CauseTally[] | undefined
+  /** Set for the replay of a saved case: whether this build has run the case that was saved. */
+  readonly isSameCase?: boolean
 }
 
 export interface PropertyResult extends Tally, Omit<Description, 'states' | 'cases'> {
@@ -59,7 +77,35 @@ export function withTally(result: PropertyResult, more: Tally): PropertyResult {
     states: result.states.map(({ name, cases }) => ({ name, cases: cases + (added.get(name) ?? 0) })),
     ...(more.used && { used: Object.fromEntries(usedIn([result, more])) }),
     failure,
+    ...(more.causes && { causes: mergedCauses([...(result.causes ?? []), ...more.causes]) }),
   }
+}
+
+function mergedCauses(all: readonly CauseTally[]): readonly CauseTally[] {
+  const rankOf = ({ failure }: CauseTally) => (failure.story.length > 0 ? 0 : 1)
+  const merged = new Map<string, CauseTally>()
+  for (const each of all.toSorted((a, b) => rankOf(a) - rankOf(b) || a.failure.seed - b.failure.seed)) {
+    const id = causeId(each.failure.cause)
+    const { failure, rounds } = merged.get(id) ?? { ...each, rounds: 0 }
+    merged.set(id, { failure, rounds: rounds + each.rounds })
+  }
+  return [...merged.values()]
+}
+
+/** A tally with nothing but a failure, which was found outside the rounds of the search. */
+export function tallyOfFailure(failure: RoundFailure): Tally {
+  return { rounds: 0, cases: 0, busyMs: 0, states: [], failure }
+}
+
+/** The tally of one round, for a search that groups its failures by cause. */
+export function withCause(tally: Tally): Tally {
+  const { failure, rounds } = tally
+  return failure === undefined ? tally : { ...tally, causes: [{ failure, rounds }] }
+}
+
+/** One for each cause, or only the first if that has ended the property. */
+export function failuresOf({ failure, causes }: Tally): readonly RoundFailure[] {
+  return causes?.map((each) => each.failure) ?? (failure === undefined ? [] : [failure])
 }
 
 /** The sums of the counters of an extension. */

@@ -1,17 +1,26 @@
 /**
  * Runs the rounds of many properties on many cores. Round r of each property has the seed `seed + r`, and a property ends at its
- * first failure. With a number of rounds, the failures therefore depend neither on the machine nor on the number of jobs.
+ * first failure, unless the search keeps going. With a number of rounds, the failures therefore depend neither on the machine nor on the number of jobs.
  *
  * A round that hangs, or whose worker dies, is a failure of its property.
  */
 
+import { withoutParticulars } from '../../campaign/violation-cause.ts'
 import { EndlessLoop } from '../../campaign/workers/endless-loop.ts'
 import type { Shard } from '../../search/shard.ts'
 import { messageOf } from '../../world/message-of.ts'
 import type { Description } from '../harness/property.ts'
 import { nextInTurn } from '../harness/turns.ts'
 import { isOfCluster } from './catalog.ts'
-import { emptyResult, type PropertyResult, type RoundFailure, type Tally, withTally } from './result.ts'
+import {
+  emptyResult,
+  type PropertyResult,
+  type RoundFailure,
+  type Tally,
+  tallyOfFailure,
+  withCause,
+  withTally,
+} from './result.ts'
 import type { RoundTask } from './round.ts'
 import type { RoundPool } from './round-pool.ts'
 
@@ -24,10 +33,21 @@ export interface SearchOptions {
   readonly mutant: string | null
   /** Whether the first failure ends the search for all properties. */
   readonly untilFailure: boolean
+  /** Whether a property goes on after a failure. Its result then has the failures by cause. Default: false. */
+  readonly keepsGoing?: boolean | undefined
+  /** What is known to fail before the first round. Default: nothing. */
+  readonly failed?: readonly Failed[]
+  /** Called after each round. The job's next round waits for it. */
+  readonly onRound?: ((task: RoundTask, tally: Tally) => Promise<void>) | undefined
   readonly pool: RoundPool
   /** Called before each round, with whether each property has had its first. True starts no further round. */
   readonly shouldStop: (hasTriedAll: boolean) => boolean
   readonly onProgress?: (results: readonly PropertyResult[]) => void
+}
+
+export interface Failed {
+  readonly property: string
+  readonly failure: RoundFailure
 }
 
 interface Lane {
@@ -40,17 +60,23 @@ interface Lane {
 /** Returns the results in the order of the properties, without those of which the shard has no round. Failures are not shrunk. */
 export async function search(options: SearchOptions): Promise<readonly PropertyResult[]> {
   const { properties, seed, rounds = Number.POSITIVE_INFINITY, shard, mutant, untilFailure, pool } = options
+  const { keepsGoing = false, failed = [] } = options
+  const added = (result: PropertyResult, tally: Tally) => withTally(result, keepsGoing ? withCause(tally) : tally)
+  const hasEnded = ({ result }: Lane) => !keepsGoing && result.failure !== undefined
   const lanes = properties
     .map((property, place): Lane => {
-      const result = emptyResult(property, isOfCluster(property))
+      const result = failed
+        .filter((each) => each.property === property.name)
+        .map(({ failure }) => tallyOfFailure(failure))
+        .reduce(added, emptyResult(property, isOfCluster(property)))
       return { result, nextRound: firstRoundOf(place, shard), started: 0 }
     })
     .filter(({ nextRound }) => nextRound < rounds)
   const results = () => lanes.map(({ result }) => result)
   const nextLane = (): Lane | undefined => {
-    if (options.shouldStop(lanes.every(({ started }) => started > 0))) return undefined
-    if (untilFailure && lanes.some(({ result }) => result.failure !== undefined)) return undefined
-    return chosenOf(lanes.filter(({ result, nextRound }) => result.failure === undefined && nextRound < rounds))
+    if (options.shouldStop(lanes.every((lane) => lane.started > 0 || hasEnded(lane)))) return undefined
+    if (untilFailure && lanes.some(hasEnded)) return undefined
+    return chosenOf(lanes.filter((lane) => !hasEnded(lane) && lane.nextRound < rounds))
   }
   const work = async (): Promise<void> => {
     for (let lane = nextLane(); lane !== undefined; lane = nextLane()) {
@@ -58,7 +84,8 @@ export async function search(options: SearchOptions): Promise<readonly PropertyR
       lane.nextRound += shard?.count ?? 1
       lane.started++
       const tally = await tallyOf(task, pool)
-      lane.result = withTally(lane.result, tally)
+      lane.result = added(lane.result, tally)
+      await options.onRound?.(task, tally)
       options.onProgress?.(results())
     }
   }
@@ -81,12 +108,16 @@ export async function tallyOf(task: RoundTask, pool: RoundPool): Promise<Tally> 
   try {
     return await pool.runRound(task)
   } catch (error) {
-    const cause: Pick<RoundFailure, 'kind' | 'message'> =
+    const { property, seed, mutant } = task
+    const what: Pick<RoundFailure, 'kind' | 'cause' | 'message'> =
       error instanceof EndlessLoop
-        ? { kind: 'liveness', message: `a case ${error.what}` }
-        : { kind: 'simulator', message: `the round did not finish: ${messageOf(error)}` }
-    const failure: RoundFailure = { seed: task.seed, mutant: task.mutant, story: [], wasAborted: true, ...cause }
-    return { rounds: 1, cases: 0, busyMs: 0, states: [], failure }
+        ? { kind: 'liveness', cause: { check: 'a case ends', clause: property }, message: `a case ${error.what}` }
+        : {
+            kind: 'simulator',
+            cause: { check: 'a round finishes', clause: withoutParticulars(messageOf(error)) },
+            message: `the round did not finish: ${messageOf(error)}`,
+          }
+    return { ...tallyOfFailure({ seed, mutant, story: [], wasAborted: true, ...what }), rounds: 1 }
   }
 }
 

@@ -2,6 +2,7 @@
 
 import { forgetsARetriedError } from './client-forgets-a-retried-error.ts'
 import { keepsAMovedCoordinator } from './client-keeps-a-moved-coordinator.ts'
+import { combinedMutant } from './combined.ts'
 import { aCommitOnOneReplica } from './coordinator-responds-before-commit.ts'
 import { servedBeforeLoaded } from './coordinator-served-before-loaded.ts'
 import { consumerFetchesAsAFollower } from './cve-2018-1288-consumer-fetches-as-a-follower.ts'
@@ -364,7 +365,7 @@ export const mutants: readonly Mutant[] = [
   lostSegmentLooksCompacted,
 ]
 
-/** Returns the mutant with that name or alias, or undefined if there is none. */
+/** Returns the mutant with that name or alias, or undefined if there is none. `a+b` names the mutant with the bugs of both. */
 export function mutantNamed(name: string): Mutant | undefined {
-  return mutants.find((mutant) => mutant.name === name || (mutant.alias !== undefined && mutant.alias === name))
+  return combinedMutant(name, (one) => mutants.find((mutant) => mutant.name === one || mutant.alias === one))
 }

@@ -60,12 +60,12 @@ export interface ChaosReport extends RunTallies, FindingSettings {
   readonly hash: string
   /** How many runs had `[from, to)` events. */
   readonly eventsPerRun: readonly { readonly from: number; readonly to: number; readonly count: number }[]
-  /** The failed seeds, in ascending order. */
+  /** The failed seeds, in ascending order, after those of earlier campaigns that have failed again. */
   readonly broken: readonly BrokenSeed[]
   readonly differences: readonly SeedDifference[]
   /** The first failure, shrunk. Undefined if no seed failed, or if all failures were crashes of the simulator. */
   readonly shrunk: ShrunkFailure | undefined
-  /** Of an application, one failure for each further finding, the worst first. Default: none. */
+  /** One failure for each further finding of an application, the worst first, or for each further cause. Default: none. */
   readonly furtherShrunk?: readonly ShrunkFailure[] | undefined
 }
 
@@ -76,6 +76,8 @@ export interface BrokenSeed {
   readonly violation: Violation
   /** The smallest known plan that fails; null if too many seeds failed to keep all plans. */
   readonly plan: Plan | null
+  /** What replays a failure of an earlier campaign, whose seed may have another plan now. Default: the seed does. */
+  readonly command?: string
 }
 
 /** The failure that a report explains: the shrunk plan and the result of its run. */

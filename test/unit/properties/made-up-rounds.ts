@@ -33,7 +33,14 @@ export function poolOf(jobs: number, answer: (task: RoundTask) => Partial<Tally>
 
 export function failing({ seed, mutant, shrinks }: RoundTask, message = 'a record is lost'): Partial<Tally> {
   return {
-    failure: { seed, mutant, kind: 'safety', message, story: shrinks ? ['Steps:', `Happened: ${message}`] : [] },
+    failure: {
+      seed,
+      mutant,
+      kind: 'safety',
+      cause: { check: message, clause: null },
+      message,
+      story: shrinks ? ['Steps:', `Happened: ${message}`] : [],
+    },
   }
 }
 

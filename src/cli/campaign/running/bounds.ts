@@ -5,7 +5,9 @@ import type { SeedRange } from '../../../campaign/shards.ts'
 import { applicationOf, type PlanChoice } from '../../../campaign/simulator.ts'
 import { counted, duration } from '../../../render/figures.ts'
 import type { Shard } from '../../../search/shard.ts'
+import { mutantNames } from '../../../sim/mutants/combined.ts'
 import { wrongUsage } from '../../command-error.ts'
+import type { LedgerOptions } from '../../search/ledger-options.ts'
 import type { OutputOptions } from '../../search/options.ts'
 import type { FindingOptions } from '../../service/options.ts'
 import { type PlanOptions, seedOptions } from '../plan-options.ts'
@@ -13,13 +15,14 @@ import { type PlanOptions, seedOptions } from '../plan-options.ts'
 /** A shard's file has a line for each seed, and must fit in memory. */
 const SHARD_SEEDS_MAX = 1_000_000
 
-export interface ChaosOptions extends PlanOptions, OutputOptions, FindingOptions {
+export interface ChaosOptions extends PlanOptions, OutputOptions, FindingOptions, LedgerOptions {
   /** Default 200, or as many as `minutes` allow. With `shard`, the seeds of all shards together. */
   readonly seeds?: number
   readonly from: number
+  /** Otherwise a ledger chooses the first seed. */
+  readonly isFromGiven?: boolean
   readonly jobs: number
   readonly minutes?: number
-  readonly mutant?: string
   readonly twice?: boolean
   readonly shard?: Shard
   /** Tries every cell of an application, however few seeds or minutes are given. */
@@ -40,6 +43,7 @@ export type Bounds = Pick<ChaosOptions, 'from' | 'jobs'> & {
   readonly seedsMin: number
   readonly topology: PlanChoice | undefined
   readonly untilFailure: boolean
+  readonly keepsGoing: boolean
   readonly onRunHash: (hash: string) => void
 }
 
@@ -47,10 +51,12 @@ export function boundsOf(options: ChosenCampaign, mutant: string | null): Bounds
   const { from, jobs, twice = false, minutes, time, only, app, topology, onRunHash } = options
   const search = applicationOf(topology)?.search
   // A user who gives a number of seeds or minutes wants to know how often the bug shows.
-  const untilFailure = (mutant ?? app) !== undefined && (search ?? options.seeds ?? minutes) === undefined
+  const keepsGoing = options.keepGoing === true || (app === undefined && mutantNames(mutant).length > 1)
+  const untilFailure =
+    !keepsGoing && (mutant ?? app) !== undefined && (search ?? options.seeds ?? minutes) === undefined
   const timeMs = minutes === undefined ? time : Math.min(minutes * 60_000, time ?? Number.POSITIVE_INFINITY)
   const isQuiet = app !== undefined && !options.verbose
-  const common = { jobs, timeMs, twice, topology, untilFailure, isQuiet, onRunHash }
+  const common = { jobs, timeMs, twice, topology, untilFailure, keepsGoing, isQuiet, onRunHash }
   if (only !== undefined) {
     const chosen = chosenSeeds(only, search, options)
     return { ...common, ...chosen, seedsMin: chosen.seeds }

@@ -1,13 +1,16 @@
-/** Runs the seeds of a campaign in workers, and investigates its failures. It writes no file. */
+/** Runs the seeds of a campaign in workers, and investigates its failures. It writes no file but those of a ledger. */
 
 import { runCampaign } from '../../../campaign/campaign.ts'
 import type { CampaignTotals } from '../../../campaign/campaign-fold.ts'
 import { investigate } from '../../../campaign/investigate.ts'
 import { realSimulator } from '../../../campaign/real-simulator.ts'
 import { isChosen } from '../../../campaign/seed-choice.ts'
+import { firstOfEachCause, investigateCause } from '../../../campaign/shrink-causes.ts'
 import { applicationChoiceOf, type PlanChoice, type Simulator } from '../../../campaign/simulator.ts'
+import { causeOf } from '../../../campaign/violation-cause.ts'
 import { openWorkPool, simulatorIn } from '../../../campaign/workers/open-work-pool.ts'
 import type { WorkPool } from '../../../campaign/workers/work-pool.ts'
+import type { WithLedger } from '../../../search/ledger/summary.ts'
 import type { ChaosReport, Provenance } from '../../../sim/report/chaos-report.ts'
 import { ownMutants } from '../../extension-option.ts'
 import { knownMutant } from '../../known-mutant.ts'
@@ -20,10 +23,11 @@ import { seedOptions, topologyOf } from '../plan-options.ts'
 import { startProgress } from '../progress.ts'
 import { reportFolder } from '../publication.ts'
 import { type Bounds, boundsOf, type ChaosOptions, type ChosenCampaign, headerLines } from './bounds.ts'
+import { CampaignLedger, type Explained } from './campaign-ledger.ts'
 
 /** A campaign that has ended. */
 interface FinishedCampaign {
-  readonly report: ChaosReport
+  readonly report: ChaosReport & WithLedger
   readonly totals: CampaignTotals
   readonly topology: PlanChoice | undefined
   /** The seeds whose findings were printed when they failed. */
@@ -69,23 +73,33 @@ export async function campaignIn(
   mutant: string | null,
   provenance: Provenance,
 ): Promise<FinishedCampaign> {
-  const bounds = boundsOf(options.only === undefined ? options : { ...options, jobs: pool.jobs }, mutant)
-  const { from, twice, topology } = bounds
+  const asked = boundsOf(options.only === undefined ? options : { ...options, jobs: pool.jobs }, mutant)
+  const { twice, topology } = asked
   const choice = applicationChoiceOf(topology)
   const interruption = new Interruption(undefined, { repeatMs: 50 })
   const simulator = simulatorIn(pool)
   const explanations = choice && new Explanations({ choice, mutant, simulator, interruption })
-  const startedMs = performance.now()
-  print(headerLines(options, bounds, mutant).join(bounds.isQuiet ? ' ' : '\n'))
   try {
-    const totals = await runSeeds(pool, bounds, { mutant, interruption, explanations })
+    const campaign = { mutant, topology, twice, pool, interruption }
+    const state = options.state === undefined ? undefined : await CampaignLedger.open(options.state, campaign)
+    const replayed = (await state?.replayEarlier()) ?? { broken: [], explained: [], differences: [] }
+    const claimed = await state?.claim(asked, options.isFromGiven ? asked.from : undefined)
+    const bounds = { ...asked, from: claimed?.from ?? asked.from }
+    const { from } = bounds
+    const startedMs = performance.now()
+    print(headerLines(options, bounds, mutant).join(bounds.isQuiet ? ' ' : '\n'))
+    const totals = await runSeeds(pool, bounds, { mutant, interruption, explanations, state, seedsMax: claimed?.seeds })
+    await state?.ledger.release()
     for (const { seed, violations } of totals.failures) checkSimulated(violations[0]!, `in seed ${seed}, `)
     const wallMs = performance.now() - startedMs
     const folder = reportFolder(options, { mutant, application: choice?.application.file, from, seeds: totals.seeds })
+    const isByCause = bounds.keepsGoing || state !== undefined
     const explained = await (explanations?.ofEachCause(totals.failures) ??
-      shrinkFirst(simulator, totals, { mutant, topology }, interruption))
+      (isByCause
+        ? shrinkEachCause(simulator, totals, { ...campaign, state }, replayed.explained)
+        : shrinkFirst(simulator, totals, campaign, interruption)))
     const [shrunk, ...furtherShrunk] = explained.map((each, rank) => shrunkFailure(each.seed, each, folder, rank))
-    const report = chaosReport({
+    const ofSeeds = chaosReport({
       totals,
       mutant,
       topology,
@@ -96,11 +110,14 @@ export async function campaignIn(
       wasInterrupted: interruption.wasAsked,
       provenance,
       shrunk,
-      ...(choice && { furtherShrunk }),
+      ...((choice || isByCause) && { furtherShrunk }),
       isShard: options.shard !== undefined,
       allowedGaps: options.allowIncomplete ? (options.complete ? 'unjudged' : 'all') : undefined,
       simulator: realSimulator(),
     })
+    const broken = [...replayed.broken, ...ofSeeds.broken]
+    const differences = [...replayed.differences, ...ofSeeds.differences]
+    const report = { ...ofSeeds, broken, differences, ledger: await state?.ledger.summary() }
     return { report, totals, topology, printedSeeds: explanations?.printedSeeds }
   } finally {
     interruption.dispose()
@@ -111,12 +128,15 @@ interface Running {
   readonly mutant: string | null
   readonly interruption: Interruption
   readonly explanations: Explanations | undefined
+  readonly state: CampaignLedger | undefined
+  /** The seeds that the ledger has reserved. */
+  readonly seedsMax: number | undefined
 }
 
 async function runSeeds(
   pool: WorkPool,
   bounds: Bounds,
-  { mutant, interruption, explanations }: Running,
+  { mutant, interruption, explanations, state: ledger, seedsMax = Number.MAX_SAFE_INTEGER }: Running,
 ): Promise<CampaignTotals> {
   const {
     from,
@@ -136,12 +156,14 @@ async function runSeeds(
   try {
     return await runCampaign({
       from,
-      seeds: seeds ?? Number.MAX_SAFE_INTEGER,
+      seeds: seeds ?? seedsMax,
       mutant,
       topology,
       twice,
       untilFailure,
+      keepsGoing: bounds.keepsGoing,
       onRunHash,
+      onOutcomes: ledger && ((outcomes) => ledger.count(outcomes)),
       pool,
       nowMs,
       shouldStop: () => interruption.wasAsked || (nowMs() >= deadlineMs && done >= seedsMin),
@@ -171,4 +193,30 @@ async function shrinkFirst(
   return [
     { ...(await investigate(plan, violations[0]!, simulator, { shouldStop: () => interruption.wasAsked })), seed },
   ]
+}
+
+/** Returns the earlier ones too. Those that need no planted bug come first. */
+async function shrinkEachCause(
+  simulator: Simulator,
+  { failures }: CampaignTotals,
+  {
+    mutant,
+    topology,
+    interruption,
+    state,
+  }: Pick<Running, 'mutant' | 'interruption' | 'state'> & Pick<Bounds, 'topology'>,
+  earlier: readonly Explained[],
+): Promise<readonly Explained[]> {
+  const all = [...earlier]
+  const shouldStop = () => interruption.wasAsked
+  const causes = earlier.map(({ violation }) => causeOf(violation))
+  for (const { seed, violations } of firstOfEachCause(failures, causes)) {
+    if (shouldStop()) break
+    process.stderr.write(`Seed ${seed} failed; shrinking its plan.\n`)
+    const plan = simulator.plan(seed, mutant, topology)
+    const explained = { ...(await investigateCause(plan, violations[0]!, simulator, { shouldStop })), seed }
+    await state?.save(explained)
+    all.push(explained)
+  }
+  return all.sort((a, b) => Number(a.plan.mutant !== null) - Number(b.plan.mutant !== null))
 }
