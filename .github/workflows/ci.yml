@@ -47,6 +47,7 @@ jobs:
           path: |
             reports
             !reports/README.md
+            !reports/ledger
             !reports/samples
 
   # The README's first commands, without the optional tools. docs/reference/platforms.md says what was run where.

@@ -1,4 +1,4 @@
-# Runs every long test, each in a job of its own. The names come from `npm run test:long list`.
+# Searches the broker with fresh seeds, and runs every long test in a job of its own. The names come from `npm run test:long list`.
 name: Nightly
 
 on:
@@ -10,6 +10,52 @@ permissions:
   contents: read
 
 jobs:
+  search:
+    name: search with ${{ matrix.product }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 150
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { product: properties, limit: --time 60m }
+          - { product: chaos, limit: --minutes 60 }
+    env:
+      CACHE: ledger-${{ matrix.product }}
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+          cache: npm
+      - run: npm ci
+      - uses: actions/cache/restore@v4
+        with:
+          path: reports/nightly-ledger
+          key: ${{ env.CACHE }}-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: ${{ env.CACHE }}-
+      - name: Add the committed ledger to that of earlier nights
+        run: npx --no-install samsa merge --state reports/nightly-ledger reports/ledger
+      - name: Search
+        # The steps below must still run if shrinking takes too long.
+        timeout-minutes: 130
+        run: >-
+          npx --no-install samsa ${{ matrix.product }} --state reports/nightly-ledger --keep-going ${{ matrix.limit }}
+          --report reports/search
+      - uses: actions/cache/save@v4
+        if: always()
+        with:
+          path: reports/nightly-ledger
+          key: ${{ env.CACHE }}-${{ github.run_id }}-${{ github.run_attempt }}
+      - name: Upload the ledger and the report
+        if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: search-${{ matrix.product }}
+          path: |
+            reports/nightly-ledger
+            reports/search
+
   list:
     runs-on: ubuntu-24.04
     timeout-minutes: 10
@@ -98,5 +144,6 @@ jobs:
           path: |
             reports
             !reports/README.md
+            !reports/ledger
             !reports/samples
             !reports/**/node_modules

@@ -9,27 +9,45 @@ import { readFileSync } from 'node:fs'
 import { type Token, tokenizer, tokTypes } from 'acorn'
 import { withoutParticulars } from '../../campaign/violation-cause.ts'
 import type { Cause } from '../../search/ledger/cause.ts'
+import { getOrInsert } from '../../world/maps.ts'
 import { type Description, Violation } from './property.ts'
 
-const FRAME = /^ +at (?:async )?(?:(?<callee>[^(]+) \()?(?<file>.+):(?<line>\d+):(?<column>\d+)\)?$/gm
-/** The functions that check on behalf of their callers. A bundler may number their names. */
-const CHECKING = /(^|[.#])(ensure\w*|differ\d*)$/
+const FRAME = /^ +at (?:async )?(?:(?<callee>[^(]+) \()?(?!node:)(?<file>[^(].*):(?<line>\d+):(?<column>\d+)\)?$/gm
+/** The functions of the harness that make checks. A bundler may number their names. */
+const OF_HARNESS = /(^|\.)(ensure(Same|SameItems|Fields)?|differ)\d*$/
+/** A function of a property that checks on behalf of its callers, whose calls therefore count too. */
+const FOR_CALLERS = /(^|[.#])ensure\w*$/
 const CALL_LINES_MAX = 40
 const CLAUSE_LENGTH_MAX = 200
 
-/** By the places of the calls, because shrinking meets one of them hundreds of times. */
-const clauses = new Map<string, string>()
+/** A check without any phrase is known by its names. */
+interface Words {
+  readonly phrases: readonly string[]
+  readonly names: readonly string[]
+}
+
+/** Shrinking meets one call hundreds of times. */
+const callsByPlace = new Map<string, Words>()
 
 /** The properties of one part share their checks, so the part stands for them all. */
 export function failureCause(error: unknown, { name, parts }: Description): Cause {
   if (!(error instanceof Violation))
     return { check: 'a part does not throw', clause: withoutParticulars(String(error)) }
   if (error.identity !== undefined) return error.identity
-  const frames = [...(error.stack ?? '').matchAll(FRAME)].map(({ groups }) => groups!)
-  const { file, line, column } = frames.find(({ callee = '' }) => !CHECKING.test(callee))!
-  const place = `${file}:${line}:${column}`
-  if (!clauses.has(place)) clauses.set(place, wordingOf(sourceFrom(file!, Number(line), Number(column))))
-  return { check: `the model of ${parts[0] ?? name}`, clause: clauses.get(place)! }
+  const frames = [...(error.stack ?? '').matchAll(FRAME)]
+    .map(({ groups }) => groups!)
+    .filter(({ callee = '' }) => !OF_HARNESS.test(callee))
+  const last = frames.findIndex(({ callee = '' }) => !FOR_CALLERS.test(callee))
+  const calls = frames
+    .slice(0, last < 0 ? undefined : last + 1)
+    .map(({ file, line, column }) =>
+      getOrInsert(callsByPlace, `${file}:${line}:${column}`, () =>
+        wordsOf(sourceFrom(file!, Number(line), Number(column))),
+      ),
+    )
+  const phrases = [...new Set(calls.toReversed().flatMap((call) => call.phrases))]
+  const clause = phrases.join(' … ') || calls.at(-1)?.names.join(' ')
+  return { check: `the model of ${parts[0] ?? name}`, clause: clause?.slice(0, CLAUSE_LENGTH_MAX) ?? null }
 }
 
 function sourceFrom(file: string, line: number, column: number): string {
@@ -40,8 +58,8 @@ function sourceFrom(file: string, line: number, column: number): string {
     .slice(column - 1)
 }
 
-/** The phrases in the call with which the source begins. A call without any is known by its names. */
-function wordingOf(source: string): string {
+/** Those of the call with which the source begins. */
+function wordsOf(source: string): Words {
   const phrases: string[] = []
   const names: string[] = []
   let depth = 0
@@ -52,5 +70,5 @@ function wordingOf(source: string): string {
     else if ((type === tokTypes.string || type === tokTypes.template) && /\w | \w/.test(value))
       phrases.push(value.trim())
   }
-  return ([...new Set(phrases)].join(' … ') || names.join(' ')).slice(0, CLAUSE_LENGTH_MAX)
+  return { phrases, names }
 }

@@ -63,7 +63,8 @@ function failureSection(result: FailedResult, report: PropertiesReport, page: Fa
     page?.failure === failure
       ? `<p><a href="${escapeHtml(page.file)}"><b>Watch it happen</b></a>: the brokers run it again in your browser, step by step.</p>`
       : ''
-  return `<h2 id="${escapeHtml(name)}">${escapeHtml(name)} failed</h2>
+  const isFirst = shownOf(report).find((each) => each.name === name)?.failure === failure
+  return `<h2${isFirst ? ` id="${escapeHtml(name)}"` : ''}>${escapeHtml(name)} failed</h2>
 <p class="soft">${prose(`It checks: ${statement}`)}</p>
 <div class="story">${lines.join('\n')}</div>${link}
 <pre class="command">${escapeHtml(repeatCommand(result, report))}</pre>`

@@ -17,6 +17,10 @@ import { failing, poolOf, reportOf, searched } from './made-up-rounds.ts'
 const RETRY = 'redpanda-3039-retry-not-recognised'
 const DENY = 'kip-11-allow-overrides-deny'
 
+function ensureSmall(value: number, what: string): void {
+  ensure(value < 1000, `${what} has ${value} records`)
+}
+
 const numbers: Property<number> = {
   name: 'numbers',
   statement: 'Numbers are small.',
@@ -26,7 +30,7 @@ const numbers: Property<number> = {
   cases: 1,
   inputs: fc.noBias(fc.nat()),
   check(value) {
-    ensure(value < 1000, `the log has ${value} records of ${['ann', 'bob'][value % 2]}`)
+    ensureSmall(value, `the log of ${['ann', 'bob'][value % 2]}`)
     ensureFields('the response', { topic: { offset: value } }, { topic: { offset: 0 } })
   },
 }
@@ -41,7 +45,7 @@ function clauseAt(value: number): string | null {
 }
 
 test('a cause is the check that has failed, whatever values its message has', () => {
-  const long = 'the log has … records of'
+  const long = 'the log of … has … records'
   expect([1000, 2001, 1, 2].map(clauseAt)).toEqual([long, long, 'the response', 'the response'])
 })
 
