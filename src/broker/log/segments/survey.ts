@@ -151,12 +151,16 @@ class Surveyor {
    * batch at the wrong offset may follow a gap whose marker was lost.
    */
   async #endUnlessTorn(header: BatchHeader, next: SurveyEnd | undefined): Promise<SurveyEnd | undefined> {
-    const { baseOffset, lastOffset, recordCount, sizeBytes } = header
-    const own = { position: this.#position + sizeBytes, offset: lastOffset + 1 }
+    const { baseOffset, recordCount, sizeBytes } = header
+    const lastDelta = new DataView((await this.#read(this.#position + BATCH_FIELD.lastOffsetDelta, 4)).buffer).getInt32(
+      0,
+    )
+    // The last batch has no next one to show where it ends. Its header must then agree with its place or with itself.
+    const isCounted = recordCount > 0 && lastDelta === recordCount - 1
+    const own = { position: this.#position + sizeBytes, offset: this.#offset + (isCounted ? recordCount : 1) }
     const fits = sizeBytes >= BATCH_HEADER_BYTES && own.position <= this.#until
     if (fits && this.#isValid(await this.#read(this.#position, sizeBytes))) return undefined
-    const isSensible = fits && baseOffset === this.#offset && recordCount > 0 && own.offset === baseOffset + recordCount
-    const end = next ?? (isSensible ? own : undefined)
+    const end = next ?? (fits && (isCounted || baseOffset === this.#offset) ? own : undefined)
     if (end === undefined || (await this.#hasZeroSector(header, end.position))) return undefined
     const last = await this.#read(Math.max(end.position - TORN_END_BYTES, 0), TORN_END_BYTES)
     return last.some((byte) => byte !== 0) ? end : undefined
@@ -194,7 +198,8 @@ class Surveyor {
       writeInt64(batch, BATCH_FIELD.baseOffset, this.#offset)
       const next = after === undefined ? this.#survey.nextBase : batchBaseOffset(after, 0)
       // The offset may be right, after a gap whose marker a power loss has taken.
-      const mayBeRight = !isFlushed && header.baseOffset > this.#offset && !this.#isOverlapped
+      const isGap = header.baseOffset > this.#offset && isInReach(this.#survey.segment.baseOffset, header.baseOffset)
+      const mayBeRight = !isFlushed && isGap && !this.#isOverlapped
       const isWrong =
         next === undefined ? differInOneBit(header.baseOffset, this.#offset) : next === batchLastOffset(batch, 0) + 1
       if (mayBeRight && !isWrong) return undefined
@@ -273,8 +278,6 @@ class Surveyor {
 }
 
 function differInOneBit(one: number, other: number): boolean {
-  // Beyond 2^53 the low bits are lost, and no gap leads there.
-  if (!Number.isSafeInteger(one)) return true
   const difference = BigInt(one) ^ BigInt(other)
   return (difference & (difference - 1n)) === 0n
 }

@@ -421,6 +421,21 @@ describe('after a kill, an unflushed batch', () => {
     },
   )
 
+  it.each(['delete', 'compact'])(
+    'at the end is damage with any wrong header byte but its length (%s)',
+    async (policy) => {
+      const { expected, files, paths } = await written('a kill', policy)
+      const path = paths.findLast((each) => each.endsWith('.log'))!
+      const last = files.get(path)!.length - expected.batches.at(-1)!.rest.length / 2
+      const withPayload = (at: number) => (bytes: Uint8Array) => flipped(last + at, 0x35)(bytes).fill(0x5a, -9, -6)
+      const changes = [...Array(61).keys()].filter((at) => at < 8 || at > 11).map(withPayload)
+      for (const [at, change] of [...changes, flipped(last + 2, 0x35)].entries()) {
+        const { log } = await loaded(changed(files, path, change), policy)
+        expect(log.damage.from, `change ${at}`).toBe(expected.endOffset - 3)
+      }
+    },
+  )
+
   it('that looks torn ends the log, but the batches after it are saved', async () => {
     const { files, paths } = await written('a kill')
     const [path, ...later] = paths.filter((each) => each.endsWith('.log')).slice(1)
