@@ -77,7 +77,9 @@ export async function readMetaProperties(world: World): Promise<MetaProperties |
   if (bytes === undefined) return undefined
   const properties = parseMetaProperties(bytes)
   if (typeof properties === 'string')
-    throw new DirectoryError(`${META_PROPERTIES} ${properties}: is this a Kafka log directory?`)
+    throw new DirectoryError(
+      `${META_PROPERTIES} ${properties}; if this is a Kafka log directory, see "Damaged metadata" in docs/running/recovery.md`,
+    )
   return properties
 }
 

@@ -25,9 +25,7 @@ export class SnapshotError extends Error {
   }
 }
 
-/** A voter must not restart with an empty directory, because it would lose records that it acknowledged. */
-const restore =
-  'restore the file; a broker that is not a controller can instead start with an empty directory and fetch the metadata from the controllers'
+const restore = 'restore the file, or see "Damaged metadata" in docs/running/recovery.md'
 
 const advice: Readonly<Record<SnapshotErrorCode, string>> = Object.freeze({
   TORN: restore,
