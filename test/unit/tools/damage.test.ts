@@ -180,14 +180,19 @@ describe('the loss that a power loss would have caused too', () => {
     expect(lossOf({})).toEqual({ topic: 'min-isr-1', fromOffset: 2 })
   })
 
-  test('begins there in any topic if another node has failed too', () => {
+  test('begins at the recovery point if the file is cut below it', () => {
+    expect(lossOf({ recoveryPoint: 3 })).toEqual({ topic: 'min-isr-1', fromOffset: 3 })
+  })
+
+  test('is the same in any topic if another node has failed too', () => {
     expect(lossOf({ topic: 'plain', isr: [2, 3], hasAnotherFailed: true })).toEqual({ topic: 'plain', fromOffset: 2 })
   })
 
   test.each([
     ['another replica was in sync', { isr: [2, 3] }],
     ['the topic needs two in-sync replicas', { topic: 'plain' }],
-    ['the batch was flushed', { recoveryPoint: 3 }],
+    ['all batches were flushed', { recoveryPoint: 4 }],
+    ['a flushed batch has zeros', { recoveryPoint: 3, kind: 'sector' as const }],
     ['the segment was rolled', { more: 'min-isr-1-0/4.log' }],
     ['the broker has stopped cleanly', { more: '.kafka_cleanshutdown' }],
     ['a bit has flipped', { kind: 'bit' as const }],

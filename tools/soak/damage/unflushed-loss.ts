@@ -15,7 +15,7 @@ import { ALL_TOPICS, TOPICS } from './workload.ts'
 
 export interface UnflushedLoss {
   readonly topic: string
-  /** The first offset that the damage has removed. */
+  /** The first unflushed offset that the damage has removed. */
   readonly fromOffset: number
 }
 
@@ -35,8 +35,13 @@ export function unflushedLossOf(
   if (!ALL_TOPICS.includes(topic) || readdirSync(directory).includes('.kafka_cleanshutdown')) return undefined
   const segments = readdirSync(join(directory, `${topic}-0`)).filter((name) => name.endsWith('.log'))
   if (segment !== segments.sort().at(-1)) return undefined
-  const fromOffset = firstTornOffset(readFileSync(join(directory, damage.path)), damage)
-  if (fromOffset === undefined || fromOffset < recoveryPointOf(directory, topic)) return undefined
+  const before = readFileSync(join(directory, damage.path))
+  const tornOffset = firstTornOffset(before, damage) ?? Infinity
+  const recoveryPoint = recoveryPointOf(directory, topic)
+  // A file that has lost its end below the recovery point has lost its unflushed batches too.
+  if (tornOffset < recoveryPoint && damage.bytes?.length === before.length) return undefined
+  const fromOffset = Math.max(tornOffset, recoveryPoint)
+  if (splitBatches(before).every((batch) => batch.readBigInt64BE(0) < fromOffset)) return undefined
   const wasAlone =
     TOPICS[topic]?.['min.insync.replicas'] === '1' && lastIsrOf(directory, topic).join() === String(damage.node)
   return wasAlone || hasAnotherFailed ? { topic, fromOffset } : undefined
