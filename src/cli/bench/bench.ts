@@ -150,7 +150,13 @@ async function withProgress<T>(measure: (watcher: BenchWatcher) => Promise<T>): 
   process.on('SIGTERM', end).on('SIGHUP', end)
   let latest = { done: 0, total: 0, label: 'starting' }
   const text = (elapsedMs: number) => progressText(latest, elapsedMs)
-  const display = startDisplay({ total: 1, stream: process.stderr, nowMs: () => performance.now(), text })
+  const display = startDisplay({
+    total: 1,
+    isPrompt: true,
+    stream: process.stderr,
+    nowMs: () => performance.now(),
+    text,
+  })
   const progress = (done: number, total: number, label: string): void => {
     latest = { done, total, label }
     display.update(done / total)

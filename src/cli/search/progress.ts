@@ -19,6 +19,8 @@ export interface DisplayOptions {
   readonly total: number | undefined
   /** With true, it leaves no lines behind, so there is only the bar. Default: false. */
   readonly isQuiet?: boolean | undefined
+  /** With true, the first update writes a line at once. Default: false. */
+  readonly isPrompt?: boolean
   readonly stream: NodeJS.WriteStream
   /** Real time in milliseconds from any origin. */
   readonly nowMs: () => number
@@ -63,13 +65,22 @@ function startBar({ stream, nowMs, text }: DisplayOptions, total: number): Progr
   }
 }
 
-function startLines({ stream, nowMs, text }: DisplayOptions): ProgressDisplay {
+function startLines({ stream, nowMs, text, isPrompt = false }: DisplayOptions): ProgressDisplay {
   const startedMs = nowMs()
-  const timer = setInterval(() => {
+  let isDue = isPrompt
+  const writeLine = (): void => {
+    isDue = false
     const elapsedMs = nowMs() - startedMs
     stream.write(`${duration(elapsedMs)}: ${text(elapsedMs, 'time')}\n`)
-  }, LINE_EVERY_MS)
+  }
+  const timer = setInterval(writeLine, LINE_EVERY_MS)
   // The timer must not keep the process alive.
   timer.unref()
-  return { update: () => undefined, hideDuring: (write) => write(), stop: () => clearInterval(timer) }
+  return {
+    update() {
+      if (isDue) writeLine()
+    },
+    hideDuring: (write) => write(),
+    stop: () => clearInterval(timer),
+  }
 }

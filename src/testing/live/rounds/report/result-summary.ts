@@ -9,7 +9,7 @@ import { groupBy } from '../../../../world/maps.ts'
 import { findingsOf } from '../failures/round-failure.ts'
 import { cutOffNotes, type ServiceResult } from '../service-test.ts'
 import type { PrintedFindings } from './printed-findings.ts'
-import { asFlag, failedRound, resultLines, scopeLines } from './result-text.ts'
+import { asFlag, failedRound, isIdleShard, resultLines, scopeLines } from './result-text.ts'
 import { shortStoryLines } from './story.ts'
 
 /** Besides those of the findings. */
@@ -38,8 +38,10 @@ export function summaryLines(result: ServiceResult, paths: string, printed: Prin
   ]
 }
 
-export function verdictLine({ verdict, failures, headline, sites, rounds }: ServiceResult): string {
-  if (failures.length === 0) return verdict === 'not-tested' ? `${INCOMPLETE}: ${headline}` : headline
+export function verdictLine(result: ServiceResult): string {
+  const { verdict, failures, headline, sites, rounds } = result
+  if (failures.length === 0)
+    return verdict === 'not-tested' || isIdleShard(result) ? `${INCOMPLETE}: ${headline}` : headline
   const tried = sites.length === 0 ? '' : ` ${tableSummary(sites)}`
   const ending = rounds.find(({ verdict }) => verdict === 'interrupted' || verdict === 'not-tested')
   return `FAILED with ${counted(findingsOf(failures).length, 'finding')}.${tried} ${ending?.headline ?? ''}`.trimEnd()

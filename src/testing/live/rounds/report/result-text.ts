@@ -78,6 +78,11 @@ function siteLines(result: ServiceResult): readonly string[] {
   return [summary!, ...lines, ...(others.length === 0 ? [] : [printable(`  UNTRIED  ${abridged(others, 6)}`)]), '']
 }
 
+/** Whether it is a shard to which no round has fallen, so that only the merge can judge. */
+export function isIdleShard({ verdict, sites }: ServiceResult): boolean {
+  return verdict === 'passed' && applicable(sites).length === 0
+}
+
 /** The round of the verdict. */
 export function failedRound({ rounds, verdict }: ServiceResult): RoundResult | undefined {
   return rounds.find((round) => round.verdict === verdict)

@@ -6,13 +6,14 @@ import { acceptedLines, findingCase } from '../../../../verdicts/report/finding-
 import { findingsOf } from '../failures/round-failure.ts'
 import type { RoundResult, ServiceResult } from '../service-test.ts'
 import { untriedLines } from './result-summary.ts'
-import { asFlag, failedRound, resultLines } from './result-text.ts'
+import { asFlag, failedRound, isIdleShard, resultLines } from './result-text.ts'
 
 /** `command` is the command line of samsa. */
 export function serviceResult(result: ServiceResult, command: string, allowsIncomplete = false): SearchResult {
   const { verdict, rounds, unjudged, warnings, accepted, tookMs } = result
   const ending = endingOf(result, allowsIncomplete)
-  const isOfNoRound = verdict !== 'passed' && failedRound(result)?.outcome !== 'failed'
+  // An interrupted round counts as skipped, and a gap has no round at all.
+  const isOfNoRound = verdict === 'passed' ? isIdleShard(result) : failedRound(result)?.outcome !== 'failed'
   return {
     product: 'chaos',
     title: 'samsa chaos',
@@ -31,13 +32,13 @@ export function serviceResult(result: ServiceResult, command: string, allowsInco
   }
 }
 
-/** The case of any verdict but a pass. */
+/** The case that says why the test is no pass. */
 function endingOf(result: ServiceResult, allowsIncomplete: boolean): Finding | Gap {
   const { verdict, headline, details, unjudged } = result
   const told = { name: 'verdict', type: verdict, message: headline, lines: resultLines(result) }
   const lines = [headline, ...details, ...untriedLines(result), ...unjudgedLines(unjudged, asFlag)]
   const annotation = { title: verdict === 'incomplete' ? INCOMPLETE : 'the test did not pass', lines }
-  if (verdict === 'incomplete' && allowsIncomplete)
+  if ((verdict === 'incomplete' && allowsIncomplete) || isIdleShard(result))
     return { ...told, name: COMPLETENESS, outcome: 'incomplete', isAllowed: true, annotation }
   if (verdict === 'incomplete' || verdict === 'not-tested') return { ...told, outcome: 'incomplete', annotation }
   if (verdict === 'interrupted') return { ...told, outcome: verdict, annotation }

@@ -100,6 +100,11 @@ test.for([
   expect([verdictOf(result), exitCodeOf(result)]).toEqual([outcome, code])
 })
 
+test('a shard without a round is no pass, but does not fail its job', () => {
+  const result = serviceResult({ ...shard([]), verdict: 'passed' }, 'samsa')
+  expect([verdictOf(result), exitCodeOf(result)]).toEqual(['incomplete', 0])
+})
+
 test('a merge has the widest faults of its shards, even if an older one names no bounds', () => {
   const bounds = { outageMs: 40_000, backlogRecords: 600, watchedMs: 5000 }
   expect(summaryOf(mergedResult([shard([]), { ...shard([cell('a', 'passed')]), bounds }], false)).join()).toContain(
