@@ -24,6 +24,9 @@ export interface ClockProfile {
   readonly epochMs?: number
 }
 
+/** Wall time at virtual time 0, unless a profile has another. */
+export const DEFAULT_EPOCH_MS = 1_767_225_600_000
+
 /** The hardware clock of a machine, which outlives its processes. */
 export class MachineClock {
   readonly driftPpm: number
@@ -36,7 +39,7 @@ export class MachineClock {
     assert(Math.abs(this.driftPpm) < 100_000, 'a clock drifts by less than a tenth')
     this.timersLateUs = profile.timersLateUs ?? 0
     assert(Number.isSafeInteger(this.timersLateUs) && this.timersLateUs >= 0, 'no timer fires early')
-    this.#offsetMs = (profile.epochMs ?? 1_767_225_600_000) + (profile.skewMs ?? 0)
+    this.#offsetMs = (profile.epochMs ?? DEFAULT_EPOCH_MS) + (profile.skewMs ?? 0)
     this.#initialOffsetMs = this.#offsetMs
   }
 

@@ -32,7 +32,7 @@ function blameFor(evidence: Evidence, order: StepOrder): Blame | undefined {
   if (isStuck) return ofStandstill(evidence, order)
   if (kind === undefined) return ofCheck(evidence, order)
   const step = order.writer()
-  if (step === undefined) return undefined
+  if (step === undefined || differences[0]!.isParked) return undefined
   if (step.kind === 'write' && order.isEmptied(step)) return { mistake: 'reset-at-start', step, isTentative: true }
   if (kind === 'lost') return ofLoss(evidence, order)
   if (kind === 'reordered') return ofOrder(evidence, order, step)

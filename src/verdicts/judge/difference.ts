@@ -21,6 +21,8 @@ export interface Difference {
   readonly changes?: ReadonlyMap<string, string | undefined>
   /** For `changed`, if its one field is an id: the fields in which it should be stored. */
   readonly targets?: readonly FieldOf[]
+  /** For `added`: set if healthy runs have the item too, but its input is also in the dead letters. */
+  readonly isParked?: true
   /** For `reordered`: the item that should have come first. */
   readonly overtaken?: Item
 }

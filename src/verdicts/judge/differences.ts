@@ -8,8 +8,10 @@ import { Excuses } from './excuses.ts'
 import type { Expectation } from './expectation.ts'
 import { learnPlace } from './expected-place.ts'
 import { groupsOf, keyOf } from './fields/groups.ts'
+import { judgeProcessed } from './parked-and-processed.ts'
 import { judgePlace } from './place-differences.ts'
 import { danglingItems, FieldIndex, type Reference } from './references.ts'
+import { spanning } from './times/clock.ts'
 import { stillUnjudged, type Unjudged } from './unjudged.ts'
 
 export interface Comparison extends Judgement {
@@ -43,7 +45,8 @@ export function compare(expectation: Expectation, outcome: Outcome, unread: read
   // A row that is missing leaves ids dangling too, and says more.
   const isShort = standing.differences[0]?.kind === 'lost'
   const dangling = isShort ? [] : references.flatMap((reference) => danglingIn(reference, index, expectation))
-  const all = together([notes, { unjudged: unread }, standing, judged(dangling)])
+  const processed = outcome.oddInput === undefined ? judgeProcessed(excuses.parkedAlone, found, expectation) : []
+  const all = together([notes, { unjudged: unread }, standing, judged(dangling), ...processed])
   const repeats = outcome.oddInput === undefined ? found.filter(isAllowedRepeat) : []
   return {
     ...all,
@@ -58,6 +61,8 @@ export function compare(expectation: Expectation, outcome: Outcome, unread: read
 
 function judgePlaces(expectation: Expectation, outcome: Outcome): readonly Judgement[] {
   const { places, varying, options, hadOneProcess, inputTimes } = expectation
+  const clock = spanning([expectation.clock, outcome.clock])
+  const leeway = { lastSerial: outcome.lastSerial, hadOneProcess, inputTimes, clock }
   const actual = new Map(outcome.places.map((place) => [labelOf(place), place]))
   return [...new Set([...places.keys(), ...actual.keys()])].flatMap((label) => {
     const usual = places.get(label)
@@ -66,7 +71,7 @@ function judgePlaces(expectation: Expectation, outcome: Outcome): readonly Judge
     if (varying.has(label) || isLeftOut(place, options)) return []
     const expected = usual ?? learnPlace(place, [{ items: [], before: [] }], expectation).expected
     assert(expected !== undefined, 'a place that no healthy run has is expected to be empty')
-    return judgePlace(place, expected, expectation, { lastSerial: outcome.lastSerial, hadOneProcess, inputTimes })
+    return judgePlace(place, expected, expectation, leeway)
   })
 }
 

@@ -53,6 +53,8 @@ export class Excuses {
   readonly repeated: ReadonlySet<string>
   /** Whether some of the missing inputs have not been sent. */
   readonly hasUnsent: boolean
+  /** The inputs in the dead letters that were sent once, and share their name with no other. */
+  readonly parkedAlone: readonly string[] = []
   /** The missing inputs that are only parked. The service has seen them, so it may have done wrong things with them. */
   readonly #parked: ReadonlySet<string> = new Set()
   /** The parked inputs that have a row of a finished input. */
@@ -61,7 +63,8 @@ export class Excuses {
   readonly #isOnlyUnsent: boolean = false
   readonly #expectation: Expectation
 
-  constructor({ inputs, refused, places, parked: alreadyParked = [] }: Outcome, expectation: Expectation) {
+  constructor(outcome: Outcome, expectation: Expectation) {
+    const { inputs, refused, places, parked: alreadyParked = [], parkedWithoutExcuse = [] } = outcome
     const { names, options, inputCount } = expectation
     const mentionedIn = (items: readonly Item[]) =>
       items.flatMap((item) => [...item.values()].flatMap((value) => names.in(value)))
@@ -92,6 +95,9 @@ export class Excuses {
     this.missing = new Set([...withheld, ...parked])
     this.#parked = new Set([...parked].filter((name) => !withheld.has(name)))
     this.repeated = new Set(expected.flatMap(([name, { length }]) => ((given.get(name) ?? 0) > length ? name : [])))
+    this.parkedAlone = [...new Set([...parked, ...parkedWithoutExcuse])].filter(
+      (name) => expectation.inputs.get(name)?.length === 1 && given.get(name) === 1,
+    )
     this.hasUnsent = unsent.length > 0
     this.#isOnlyUnsent = unsent.length === this.missing.size && this.repeated.size === 0
   }

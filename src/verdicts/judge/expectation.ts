@@ -11,6 +11,7 @@ import { together } from './difference.ts'
 import { changedNames, type ExpectedPlace, type LearnedPlace, type Learning, learnPlace } from './expected-place.ts'
 import { lanesOf } from './order.ts'
 import { type Reference, referencesOf } from './references.ts'
+import { spanning } from './times/clock.ts'
 import { stillUnjudged, type Unjudged } from './unjudged.ts'
 
 export interface Expectation extends Learning {
@@ -79,8 +80,10 @@ export function learnFrom(runs: readonly HealthyRun[], options: CompareOptions):
   const isStable = new Set(outcomes.map(({ inputs }) => [...drawn.counts(inputs)].sort().join())).size === 1
   const names = isStable ? drawn : new InputNames([])
   const lastSerial = Math.max(...outcomes.map((outcome) => outcome.lastSerial))
-  const inputTimes = new InputTimes(first.inputTexts ?? first.inputs.flatMap((input) => [...input.values()]))
-  const learning = { options, names, inputTimes, lastSerial, lanes: lanesOf(first, names) }
+  const texts = first.inputTexts ?? first.inputs.flatMap((input) => [...input.values()])
+  const inputTimes = new InputTimes(texts, first.inputsMadeMs)
+  const clock = spanning(outcomes.map((outcome) => outcome.clock))
+  const learning = { options, names, inputTimes, clock, lastSerial, lanes: lanesOf(first, names) }
   const learned = learnPlaces(runs, learning)
   const places = learned.flatMap(({ expected }) => expected ?? [])
   const inputs = groupBy(isStable ? first.inputs : [], (input) => names.nameOf(input))

@@ -5,7 +5,7 @@ import { assert } from '../../world/assert.ts'
 import { groupBy } from '../../world/maps.ts'
 import type { InputNames } from '../outcome/input-names.ts'
 import { type HealthyRun, type Item, isIdField, isStream, labelOf, type Place, showValue } from '../outcome/outcome.ts'
-import type { InputTimes } from '../outcome/times.ts'
+import type { InputTimes, Span } from '../outcome/times.ts'
 import { type CompareOptions, isIgnoredField, mayRepeatIn } from './compare-options.ts'
 import { type Counter, stepOf } from './counters.ts'
 import { type Judgement, together } from './difference.ts'
@@ -14,6 +14,7 @@ import { type LooseField, masksOf } from './fields/masks.ts'
 import { type Fields, uuidView } from './fields/views.ts'
 import { type Lanes, type Sequences, sequencesOf } from './order.ts'
 import { bookkeepingOf, namesMonitoring } from './telling-names.ts'
+import { UsualTimes } from './times/usual-times.ts'
 import { doubted } from './unjudged.ts'
 
 export interface ExpectedPlace extends Pick<Place, 'kind' | 'name'> {
@@ -24,6 +25,7 @@ export interface ExpectedPlace extends Pick<Place, 'kind' | 'name'> {
   readonly freeForms: ReadonlySet<string>
   /** By the `keyOf` their items under `fields`. A group's `count` is what is due, and may be less than it has `items`. */
   readonly groups: ReadonlyMap<string, Group>
+  readonly times: UsualTimes
   /** Whether it also gets items that mention no input, such as heartbeats, in numbers that vary. Those are not compared. */
   readonly hasBackground: boolean
   /** The keys of the groups that each start of a process adds again. Empty unless the place is a stream. */
@@ -56,6 +58,8 @@ export interface Learning {
   readonly options: CompareOptions
   readonly names: InputNames
   readonly inputTimes: InputTimes
+  /** The span of the healthy runs. */
+  readonly clock: Span
   readonly lanes: Lanes
   readonly lastSerial: number
 }
@@ -81,7 +85,8 @@ export function learnPlace(place: Omit<Place, 'items'>, all: readonly SeenPlace[
     return { masked: [label], unjudged: [{ name: place.name, reason: 'its size depends on the order of the inputs' }] }
   const isIgnored = (field: string) => isIgnoredField(place, field, options)
   const { compared: fields, masked, loose } = masksOf({ ...learning, place, runs, serialCount, isIgnored })
-  const groups = commonGroups(runs.map((items) => groupsOf(items, fields, names)))
+  const ofRuns = runs.map((items) => groupsOf(items, fields, names))
+  const groups = commonGroups(ofRuns)
   const { before } = first
   const earlier = groupsOf(hasBackground ? [] : before, fields, names)
   const isAsBefore = (key: string) => earlier.get(key)?.count === groups.get(key)?.count
@@ -94,6 +99,7 @@ export function learnPlace(place: Omit<Place, 'items'>, all: readonly SeenPlace[
       known: new Set(runs.flat().flatMap((item) => [...item.keys()])),
       freeForms: new Set(loose.flatMap(({ field }) => (fields.has(field) ? [] : field.split('.', 1)))),
       groups,
+      times: new UsualTimes(ofRuns, fields, learning.clock),
       hasBackground,
       ofStart: new Set(isStream(place) ? [...earlier.keys()].filter(isAsBefore) : []),
       counters: loose

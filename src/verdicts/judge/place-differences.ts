@@ -10,7 +10,7 @@ import type { Expectation } from './expectation.ts'
 import type { ExpectedPlace } from './expected-place.ts'
 import { type Group, groupsOf, keyOf, withoutBackground } from './fields/groups.ts'
 import { type Fields, valueView } from './fields/views.ts'
-import { type Change, changeClause, type Leeway, lowered } from './lowering.ts'
+import { type Change, changeClause, type Leeway, lowered, loweredTime } from './lowering.ts'
 import { judgeOrder } from './order.ts'
 import {
   bookkeepingOf,
@@ -77,7 +77,10 @@ class PlaceComparison {
     const unknown = [...groups].filter(([key]) => !expected.groups.has(key))
     for (const [inputs, some] of groupBy(unknown, ([, group]) => group.inputs.join()))
       this.#matchUnknown(some, originals.get(inputs) ?? [])
-    for (const [key, group] of expected.groups) this.#count(key, group)
+    for (const [key, group] of expected.groups) {
+      this.#count(key, group)
+      for (const item of groups.get(key)?.items ?? []) this.#judgeTimes(key, { ...group, item })
+    }
     for (const counter of expected.counters)
       this.#parts.push(judgeCounter(counter, this.#place, [...groups.values()], counter.values.length))
     const keys = expected.sequences.length === 0 ? [] : this.#items.map((item) => keyOf(item, this.#fields))
@@ -182,6 +185,18 @@ class PlaceComparison {
       const repeat = `a repeated record in ${this.#place.name} has a new id in ${field}`
       this.#parts.push({ warnings: [`${repeat}, so its consumers cannot recognize the copy by that`] })
     }
+  }
+
+  #judgeTimes(key: string, group: Group): void {
+    const { item, inputs, count } = group
+    const changes = new Map<string, string>()
+    for (const { field, expected, isDoubtful } of this.#expected.times.oddIn(key, item, this.#leeway)) {
+      const change = { place: this.#place, field, actual: item.get(field), expected, isShared: inputs.length === 0 }
+      const part = loweredTime(change, isDoubtful)
+      if (part === undefined) changes.set(field, expected)
+      else this.#parts.push(part)
+    }
+    if (changes.size > 0) this.#add('changed', group, { expectedCount: count, changes })
   }
 
   #add(

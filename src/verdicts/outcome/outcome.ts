@@ -1,6 +1,7 @@
 /** What a run of a service has left behind, in one form for topics, tables, keys and requests. */
 
 import { groupBy } from '../../world/maps.ts'
+import type { Span } from './times.ts'
 
 /** A record, a row, a key's member or a request. Nested values have paths such as `value.lines.0.price`. Null is left out. */
 export type Item = ReadonlyMap<string, string>
@@ -23,12 +24,18 @@ export interface Outcome {
   readonly inputs: readonly Item[]
   /** The texts of the inputs, if their items have only their names. */
   readonly inputTexts?: readonly string[]
+  /** The time that stands in those texts and in the items for the moment at which an input was made. */
+  readonly inputsMadeMs?: number
+  /** The service's clock has not been outside this span. */
+  readonly clock: Span
   /** For each input, its topic and key as one text. Inputs of one lane arrive in order. Undefined without a key. */
   readonly lanes?: readonly (string | undefined)[]
   /** Set if one input was written twice on purpose, or followed a record that cannot be decoded. */
   readonly oddInput?: 'twice' | 'undecodable' | undefined
   /** The names of parked inputs whose dead letters are not among the places. */
   readonly parked?: readonly string[]
+  /** The same for inputs that must have all their effects nevertheless. */
+  readonly parkedWithoutExcuse?: readonly string[]
   /** The inputs to which the service has responded only with refusals. */
   readonly refused: readonly Item[]
   /** The highest number that a sequence of a database has given out, or 0. */

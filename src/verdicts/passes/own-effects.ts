@@ -7,6 +7,7 @@ import { type Difference, type Judgement, together } from '../judge/difference.t
 import { compare } from '../judge/differences.ts'
 import { type Expectation, learnFrom } from '../judge/expectation.ts'
 import type { HealthyRun } from '../outcome/outcome.ts'
+import type { Span } from '../outcome/times.ts'
 import { type Effect, fixedNameOf, outcomeOf, type PassInput, restoring, withoutNumbers } from './pass.ts'
 
 export interface PassJudgement extends Judgement {
@@ -21,6 +22,8 @@ export class OwnEffects {
   /** Undefined until `learn`. */
   expectation: Expectation | undefined
   readonly #passes: readonly (readonly PassInput[])[]
+  /** The span of the test so far. */
+  readonly #clock: () => Span
   /** The runs from which `expectation` was learned. The first is serial. */
   #runs: readonly HealthyRun[] = []
   /** By pass. An effect of inputs of several passes is listed under each. */
@@ -29,8 +32,10 @@ export class OwnEffects {
   readonly #judgements = new Map<number, { readonly state: string; readonly judgement: PassJudgement }>()
 
   /** The caller adds to `passes`. */
-  constructor(passes: readonly (readonly PassInput[])[]) {
+  constructor(passes: readonly (readonly PassInput[])[], wallMs: () => number) {
+    const fromMs = wallMs()
     this.#passes = passes
+    this.#clock = () => ({ fromMs, toMs: wallMs() })
   }
 
   update(effects: readonly Effect[]): void {
@@ -87,7 +92,7 @@ export class OwnEffects {
 
   judge(pass: number): PassJudgement {
     const state = this.#inputsOf(pass)
-      .map(({ fate, odd, hasPassed }) => `${fate} ${odd} ${hasPassed}`)
+      .map(({ fate, invalidFate, odd, hasPassed }) => `${fate} ${invalidFate} ${odd} ${hasPassed}`)
       .join()
     const known = this.#judgements.get(pass)
     if (known?.state === state) return known.judgement
@@ -104,7 +109,7 @@ export class OwnEffects {
 
   #runsOf(inputs: readonly PassInput[], variation?: HealthyRun['variation']): readonly HealthyRun[] {
     return [...groupBy(inputs, ({ pass }) => pass)].map(([pass, own]) => {
-      return { outcome: outcomeOf(own, this.effectsOf(pass)), before: [], variation }
+      return { outcome: outcomeOf(own, this.effectsOf(pass), this.#clock()), before: [], variation }
     })
   }
 
@@ -121,9 +126,9 @@ export class OwnEffects {
       return { ...together([]), repeats: [], excused: inputs }
     const { differences, repeats, excused, ...notes } = compare(
       this.expectation,
-      outcomeOf(inputs, this.effectsOf(pass)),
+      outcomeOf(inputs, this.effectsOf(pass), this.#clock()),
     )
-    const restore = restoring(inputs)
+    const restore = restoring(inputs, this.#clock())
     // The warm-up is too short to show that a service expires or deletes old rows.
     const isLate = ({ kind, place, targets }: Difference) =>
       inputs[0]?.hasPassed === true &&

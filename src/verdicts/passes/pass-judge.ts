@@ -60,11 +60,11 @@ export class PassJudge {
   /** It has no differences, and at most `WARNINGS_MAX` warnings. */
   #notes = together([])
 
-  /** The caller adds to `passes`. */
-  constructor(passes: Snapshot['passes'], options: PassOptions) {
+  /** The caller adds to `passes`. No process of the service has started yet. */
+  constructor(passes: Snapshot['passes'], options: PassOptions, wallMs: () => number) {
     this.#passes = passes
     this.#options = { ...options, matchesAnyPart: true }
-    this.#own = new OwnEffects(passes)
+    this.#own = new OwnEffects(passes, wallMs)
   }
 
   /** The warnings and the unjudged effects so far. */

@@ -4,7 +4,7 @@ import { groupBy } from '../../world/maps.ts'
 import type { Difference } from '../judge/difference.ts'
 import { type NonEmpty, nonEmptyGroups } from '../outcome/non-empty.ts'
 import { type Item, labelOf, type Outcome, OWNER, type Place } from '../outcome/outcome.ts'
-import { pinned, unpinned } from '../outcome/times.ts'
+import { moved, type Span } from '../outcome/times.ts'
 
 export interface PassInput {
   readonly name: string
@@ -30,6 +30,8 @@ export interface PassInput {
   odd?: 'twice' | 'undecodable'
   /** Why nothing is expected of it: it is in the dead letters, its request was refused, or a failure has been reported since. */
   fate?: 'parked' | 'refused' | 'excused'
+  /** A fate that does not excuse it: it was parked after a mere kill, or refused although a part of it is done. */
+  invalidFate?: 'parked' | 'refused'
   /** Whether a round has found all its effects. */
   hasPassed: boolean
 }
@@ -55,10 +57,11 @@ export function fixedNameOf(input: PassInput): string {
   return input.entity === undefined ? fixedNumberOf(input) : `0${FIXED.lastEntity - (input.entityIndex ?? 0)}`
 }
 
-export function outcomeOf(inputs: readonly PassInput[], effects: readonly Effect[]): Outcome {
+export function outcomeOf(inputs: readonly PassInput[], effects: readonly Effect[], clock: Span): Outcome {
   const renumber = renumbering(numbersOf(inputs))
   const moments = inputs.flatMap(({ nowMs }) => nowMs ?? [])
-  const fix = moments.length === 0 ? renumber : (text: string) => renumber(pinned(text, moments))
+  const inputsMadeMs = fixedMomentIn(clock)
+  const fix = (text: string) => renumber(moved(text, moments, inputsMadeMs))
   const itemOf = ({ item, inputs: owners }: Effect): Item => {
     const names = new Set(owners.filter(({ pass }) => pass === inputs[0]?.pass).map(fixedNameOf))
     const fixed = new Map([[OWNER, [...names].sort().join(' ')], ...renumbered(item, fix)])
@@ -71,19 +74,23 @@ export function outcomeOf(inputs: readonly PassInput[], effects: readonly Effect
     places: [...byPlace(effects).values()].map((all) => ({ ...all[0].place, items: all.map(itemOf) })),
     inputs: inputs.map(inputItem),
     inputTexts: inputs.map(({ json = '' }) => fix(json)),
+    inputsMadeMs,
+    clock,
     lanes: inputs.map(({ lane }) => lane),
     oddInput: inputs.find(({ odd }) => odd !== undefined)?.odd,
     parked: inputs.filter(({ fate }) => fate === 'parked').map(fixedNameOf),
+    parkedWithoutExcuse: inputs.filter(({ invalidFate }) => invalidFate === 'parked').map(fixedNameOf),
     refused: inputs.filter(({ fate }) => fate === 'refused').map(inputItem),
     lastSerial: 0,
   }
 }
 
-/** Returns a function that gives a difference the real names and numbers of this pass. */
-export function restoring(inputs: readonly PassInput[]): (difference: Difference) => Difference {
+/** Returns a function that gives a difference the real names, numbers and times of this pass. */
+export function restoring(inputs: readonly PassInput[], clock: Span): (difference: Difference) => Difference {
   const renumber = renumbering(numbersOf(inputs).map(([real, fixed]) => [fixed, real]))
   const nowMs = inputs.find((input) => input.nowMs !== undefined)?.nowMs
-  const restore = nowMs === undefined ? renumber : (text: string) => unpinned(renumber(text), nowMs)
+  const restore =
+    nowMs === undefined ? renumber : (text: string) => moved(renumber(text), [fixedMomentIn(clock)], nowMs)
   const named = groupBy(inputs, fixedNameOf)
   return ({ item, changes, overtaken, ...rest }) => ({
     ...rest,
@@ -104,6 +111,11 @@ export function byPlace<Each extends Effect>(effects: readonly Each[]): Readonly
 /** The item with `{n}` for the numbers of its inputs. */
 export function withoutNumbers({ item, inputs }: Omit<Effect, 'place'>): Item {
   return inputs.length === 0 ? item : renumbered(item, renumbering(numbersOf(inputs).map(([real]) => [real, '{n}'])))
+}
+
+/** What stands for the moment at which an input was made. A clock that is rounded never has it. */
+function fixedMomentIn({ fromMs }: Span): number {
+  return fromMs - (fromMs % 1000) + 1
 }
 
 type Pair = readonly [string, string]

@@ -12,7 +12,7 @@ import { UNKNOWN_SHARE } from '../judge/excuses.ts'
 import { judgeLoose, unsteadyPlace } from '../judge/expected-place.ts'
 import { keyOf } from '../judge/fields/groups.ts'
 import { tokenView, uuidView, type View, valueView } from '../judge/fields/views.ts'
-import { lowered } from '../judge/lowering.ts'
+import { loweredByName } from '../judge/lowering.ts'
 import { byRoute } from '../judge/place-differences.ts'
 import { InputNames } from '../outcome/input-names.ts'
 import { isNonEmpty, lastOf, type NonEmpty, nonEmptyGroups } from '../outcome/non-empty.ts'
@@ -211,8 +211,9 @@ export class PlaceTotals {
     const [shown, expected] = [actual, due].map((sum) => String(Number(sum.toFixed(6)))) as [string, string]
     const difference = changed({ ...common, item: new Map(common.item).set(field, shown) }, [[field, expected]])
     // Deleted rows hide how far a sequence has got.
-    const leeway = { lastSerial: this.#isSerial(shown) ? actual : Infinity, hadOneProcess: true }
-    return lowered({ place, field, actual: shown, expected, isShared: true }, leeway) ?? { differences: [difference] }
+    const lastSerial = this.#isSerial(shown) ? actual : Infinity
+    const change = { place, field, actual: shown, expected, isShared: true }
+    return loweredByName(change, lastSerial) ?? { differences: [difference] }
   }
 
   #judgeWinner(group: NonEmpty<Effect> | undefined, passes: Snapshot['passes']): Partial<Judgement> | undefined {

@@ -78,7 +78,9 @@ export function inShort({
   expectedCount,
   changes = new Map(),
   targets,
+  isParked,
 }: Difference): string {
+  if (isParked) return `${input} is both processed and in the dead letters`
   if (kind === 'reordered')
     return other === undefined ? `those of ${input} are in another order` : `${input} has overtaken ${other}`
   const [field, expected] = [...changes][0] ?? []
@@ -133,6 +135,7 @@ function describeDifference({
   changes = new Map(),
   targets,
   overtaken,
+  isParked,
 }: Difference): string {
   const noun = nounOf(place)
   const where = labelOf(place)
@@ -140,6 +143,7 @@ function describeDifference({
   const shown = `the ${noun}${of}, ${showItem(item)},`
   if (overtaken !== undefined)
     return `in ${where}, ${shown} comes before ${showItem(overtaken)}, unlike in a healthy run`
+  if (isParked) return `${shown} is in ${where}, although that input is also in the dead letters`
   if (kind === 'added') return `${shown} is in ${where}, but not in a healthy run`
   if (kind === 'lost' && count === 0) return `${shown} is missing from ${where}`
   if (kind !== 'changed')

@@ -17,6 +17,7 @@ const outcomeOf = (places: Places, sent: readonly string[]) => ({
   inputs: sent.map((key) => itemOf({ key })),
   refused: [],
   lastSerial: 0,
+  clock: { fromMs: 0, toMs: 0 },
 })
 
 /** `healthy` gets the inputs in the order of its run. */
@@ -122,11 +123,6 @@ test('an input that is parked half done leaves the rest unjudged', () => {
   const rest = { 'db.credits': rows('o-1', 'o-2'), 'db.dlq': rows('o-3') }
   expect(judge({ ...rest, 'db.debits': rows(...ids) })).toContain('unjudged db.credits')
   expect(judge({ ...rest, 'db.debits': rows('o-1', 'o-2') })).not.toContain('unjudged db.credits')
-})
-
-test('a time may be late, but not by days', () => {
-  const rows = (hours: number) => ({ 'db.plans': [{ id: 'o-1', until: Date.UTC(2026, 1, 1, hours) }] })
-  expect([-1, 1, 720].map((hours) => judgeOf(() => rows(0))(rows(hours)))).toEqual([[], [], ['changed']])
 })
 
 test('a generated id is followed from inside a text', () => {

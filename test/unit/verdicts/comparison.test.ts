@@ -1,10 +1,9 @@
 import { describe, expect, test } from 'vitest'
 import type { CompareOptions } from '../../../src/verdicts/judge/compare-options.ts'
 import { compare } from '../../../src/verdicts/judge/differences.ts'
-import { expectationOf } from '../../../src/verdicts/judge/expectation.ts'
+import { type Expectation, expectationOf } from '../../../src/verdicts/judge/expectation.ts'
 import { withEssentials } from '../../../src/verdicts/judge/unjudged.ts'
 import { itemOf, type Outcome, type Place, splitAt } from '../../../src/verdicts/outcome/outcome.ts'
-import { PassJudge } from '../../../src/verdicts/passes/pass-judge.ts'
 import { inCompare, remarkLines, unjudgedLines } from '../../../src/verdicts/report/completeness.ts'
 import { adviceFor, describeDifferences } from '../../../src/verdicts/report/verdict-words.ts'
 
@@ -22,6 +21,7 @@ const outcomeOf = (places: readonly Place[], rest: Partial<Outcome> = {}): Outco
   inputs: inputsOf(ids),
   refused: [],
   lastSerial: 0,
+  clock: { fromMs: 0, toMs: 0 },
   ...rest,
 })
 
@@ -97,12 +97,6 @@ describe('a mask', () => {
   test('keeps the input that a partly random text mentions', () => {
     const records = (some: readonly string[], run: number) => [topic(some.map((id) => ({ value: `${id} as ${run}x` })))]
     expect(judge((run) => records(ids, run)).kinds(records(['o-1', 'o-1', 'o-2'], 9))).toEqual(['lost o-3'])
-  })
-
-  test('hides times on which the healthy runs agree', () => {
-    const rows = (second: number) =>
-      rowsOf(ids, () => ({ at: `2026-01-01T00:00:${second}Z`, ms: 1_767_225_600_000 + second }))
-    expect(judge(() => [table(rows(15))]).kinds([table(rows(59))])).toEqual([])
   })
 
   test('hides the gaps of a sequence, but no other number', () => {
@@ -185,6 +179,26 @@ describe('an input', () => {
     expect([kinds(parked), unjudged(parked)]).toEqual([[], []])
   })
 
+  test('that is both parked and processed gives a warning, and a finding if exactly once is expected', () => {
+    const judged = (options: CompareOptions, places: readonly Place[], rest: Partial<Outcome> = {}) => {
+      const expectation = learned(() => both(ids), { deadLetters: ['dlt'], ...options }) as Expectation
+      const { differences, warnings } = compare(expectation, outcomeOf(places, rest))
+      return [...differences.map((each) => describeDifferences([each])), ...warnings]
+    }
+    const parked = place('topic', 'dlt')(rowsOf(['o-2']))
+    const once = { expect: 'exactly-once' } as const
+    const warning = [expect.stringContaining('replaying the dead letters would process it again')]
+    expect(judged({}, [...both(ids), parked])).toEqual(warning)
+    expect(judged({}, both(ids), { parkedWithoutExcuse: ['o-2'] })).toEqual(warning)
+    expect(judged(once, [...both(ids), parked])).toEqual([
+      'the record of the input o-2, { order: o-2 }, is in the topic invoices, although that input is also in the dead letters',
+    ])
+    expect(judged(once, [...both(['o-1', 'o-3']), parked])).toEqual([])
+    // The service may rightly park the second copy of an input.
+    expect(judged(once, [...both(ids), parked], { inputs: inputsOf([...ids, 'o-2']) })).toEqual([])
+    expect(judged(once, [...both(ids), parked], { oddInput: 'twice' })).toEqual([])
+  })
+
   test('that is refused must have all its effects or none', () => {
     const { kinds } = judge(() => both(ids))
     const refused = inputsOf(['o-3'])
@@ -219,52 +233,6 @@ describe('a name that suggests a trace of the fault', () => {
     const { scope, unjudged } = judge(() => [quotes()])
     const lines = unjudgedLines(withEssentials(unjudged([quotes('o-1')]), scope.comparedNames), inCompare)
     expect(lines).toEqual([expect.stringMatching(/^UNJUDGED: bank\/quote(?!.*ignore)/)])
-  })
-})
-
-describe('a time from the input', () => {
-  const kindsWith = (given: string, usual: unknown, actual: unknown) => {
-    const rest = { inputs: ids.map((key) => itemOf({ key, value: { at: given } })) }
-    const rows = (at: unknown, run: number) => [table(rowsOf(ids, () => ({ at, saved: `2026-01-01 00:0${run}:07` })))]
-    return judge((run) => rows(usual, run), {}, rest).kinds(rows(actual, 9), rest)
-  }
-
-  test.each([
-    ['2024-05-01T10:15:03.250Z', '2024-05-01 10:15:03.25+00', '2024-05-01 10:15:04.25+00'],
-    ['2024-05-01T10:15:03.250Z', 1_714_558_503, 1_714_558_504],
-    ['2024-05-01T10:15:03Z', 'due on 2024-05-31 at 10:15:03', 'due on 2024-05-31 at 00:00:12'],
-    ['2024-05-01T10:00:00Z', '2024-05-01T19:00:00', '2024-05-01T10:00:00'],
-    ['1714557600000', '20240501T100000', '20240501T110000'],
-  ])('is compared exactly, and one from the clock is not: %s as %s', (given, usual, wrong) => {
-    expect(kindsWith(given, usual, usual)).toEqual([])
-    expect(kindsWith(given, usual, wrong)).toHaveLength(3)
-  })
-
-  test('is not mistaken for a clock that is rounded to the hour', () => {
-    expect(kindsWith('2024-05-01T10:00:00Z', '2026-01-01T00:00:00', '2026-01-01T01:00:00')).toEqual([])
-  })
-
-  test('is compared in real time too, where {now} differs in each pass', () => {
-    const passes = [0, 1, 2, 3].map((pass) => {
-      const nowMs = Date.UTC(2026, 5, 1, 9) + 1234 * pass
-      const json = JSON.stringify({ at: new Date(nowMs) })
-      return [{ name: `o-${pass}`, number: 1_001_000 + pass, line: 0, pass, json, nowMs, hasPassed: false }]
-    })
-    const passJudge = new PassJudge(passes, {})
-    const update = (lateMs: number) =>
-      passJudge.update(
-        passes.map((inputs, pass) => {
-          const at = new Date(inputs[0]!.nowMs + (pass === 3 ? lateMs : 0)).toISOString()
-          return { place: topic([]), item: itemOf({ key: inputs[0]!.number, at }), inputs }
-        }),
-      )
-    update(0)
-    passJudge.learn(passes.slice(0, 3).flat(), [])
-    expect(passJudge.judge(passes[3]!).differences).toEqual([])
-    update(50)
-    expect(describeDifferences(passJudge.judge(passes[3]!).differences)).toContain(
-      'at is 2026-06-01T09:00:03.752Z instead of 2026-06-01T09:00:03.702Z',
-    )
   })
 })
 

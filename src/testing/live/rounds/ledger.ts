@@ -24,8 +24,6 @@ export interface Input extends PassInput {
   place?: { readonly partition: number; readonly offset: number }
   /** Whether the service has accepted its request. */
   isAccepted: boolean
-  /** A fate that does not excuse it: it was parked after a mere kill, or refused although a part of it is done. */
-  invalidFate?: 'parked' | 'refused'
   outputs: number
 }
 

@@ -366,11 +366,12 @@ export class RunComparison {
   }
 
   #read(mayUseEffects = false): RunOutcome | undefined {
-    const { definition, participation, databases, feeder, steps } = this.#options
+    const { run, definition, participation, databases, feeder, steps } = this.#options
     const hasEffects = mayUseEffects || steps().some(({ step, canBeLost }) => step === 'effect' && !canBeLost)
+    const outside = hasEffects ? definition.outside : undefined
     const sources = { ...definition, participation, databases, records: this.#records, received: this.received }
     try {
-      return readOutcome({ ...sources, feeder, outside: hasEffects ? definition.outside : undefined })
+      return readOutcome({ ...sources, feeder, outside, nowUs: run.nowUs() })
     } catch (error) {
       if (error instanceof NotReadable) return undefined
       throw error

@@ -2,6 +2,7 @@
 
 import { types } from 'node:util'
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
+import { DEFAULT_EPOCH_MS } from '../../../sim/devices/sim-clock.ts'
 import { bookkeepingOf } from '../../../verdicts/judge/telling-names.ts'
 import type { Unjudged } from '../../../verdicts/judge/unjudged.ts'
 import { type Item, itemOf, type Outcome, type Place, splitAt } from '../../../verdicts/outcome/outcome.ts'
@@ -30,6 +31,7 @@ export interface OutcomeSources {
   readonly feeder: Feeder | undefined
   /** Undefined unless a process has called `effect`. Handlers may keep all kinds of notes there, and their requests say more. */
   readonly outside: unknown
+  readonly nowUs: number
 }
 
 export interface RunOutcome extends Outcome {
@@ -75,6 +77,7 @@ export function readOutcome(sources: OutcomeSources): RunOutcome {
       ...fed.map(() => undefined),
       ...rows.map(({ lane }) => lane),
     ],
+    clock: { fromMs: DEFAULT_EPOCH_MS, toMs: DEFAULT_EPOCH_MS + sources.nowUs / 1000 },
     refused: fed.filter(({ state }) => state === 'refused').map(requestItem),
     lastSerial: Math.max(0, ...contents.map(({ lastSerial }) => lastSerial)),
     omitted: [...contents.flatMap(({ omitted }) => omitted), ...received.omitted],

@@ -60,7 +60,7 @@ export function masksOf(options: MaskOptions): Masks {
   for (const [field, occurrences] of fieldsInOrder(options)) {
     if (options.isIgnored(field)) continue
     const times = [...new Set(occurrences.map(({ value }) => value))].flatMap(timesIn)
-    const ofInputs = new Set(times.flatMap((time) => (options.inputTimes.has(time) ? time.text : [])))
+    const ofInputs = new Set(times.flatMap((time) => (options.inputTimes.has(time.ms) ? time.text : [])))
     let hasExactTimes = false
     for (const view of viewsFor(field, occurrences, options)) {
       if (view === undefined || !classes.split(occurrences, view.of)) continue

@@ -60,7 +60,7 @@ export class Effects {
     this.#surroundings = surroundings
     this.#programs = programs
     this.#reader = new TopicReader(test, cluster)
-    this.judge = new PassJudge(ledger.passes, { ...test, hasCheck: test.check !== undefined })
+    this.judge = new PassJudge(ledger.passes, { ...test, hasCheck: test.check !== undefined }, Date.now)
     this.records = new Records(ledger)
     this.rows = new Rows(ledger, (table) => this.tables.flatMap((reader) => reader.serialsOf(table)))
     this.tables = databasesOf(test).map(({ url, name }) => new TableReader(name, url))

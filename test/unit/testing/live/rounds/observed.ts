@@ -13,7 +13,7 @@ export function observed(
   const ledger = new Ledger()
   const records = new Records(ledger)
   const rows = new Rows(ledger)
-  const judge = new PassJudge(ledger.passes, options)
+  const judge = new PassJudge(ledger.passes, options, () => Date.UTC(2026, 5, 1, 9))
   const update = () => judge.update([...records.effects, ...rows.effects])
   const feedPass = () => {
     const origin = { pass: ledger.passes.length, ...(hasEntity && { entity: ledger.takeNumber() }) }

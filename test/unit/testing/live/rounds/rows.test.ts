@@ -31,7 +31,7 @@ function judged(
 }
 
 test('ids, times and counts of attempts may differ', () => {
-  expect(judged([row(1001002, { attempts: 3, at: '2026-01-02T11:00:00' })])).toBeUndefined()
+  expect(judged([row(1001002, { attempts: 3, at: '2026-01-01T00:00:41' })])).toBeUndefined()
 })
 
 test('a missing row, a second one and another value are found', () => {
