@@ -2,6 +2,7 @@
 
 import { counted, duration } from '../../render/figures.ts'
 import { type Question, questions } from '../../sim/plan/what-if.ts'
+import { groupBy } from '../../world/maps.ts'
 import { isBetter, type Level, levels } from '../levels.ts'
 import { partWords } from '../options.ts'
 import type { Change, Finding, Remedy, WhatIfResult } from '../result.ts'
@@ -127,14 +128,20 @@ export function warningLines({
 
 /** What was applied and tried, and what was not. */
 export function scopeLines({ settings, tried, limits }: WhatIfResult): readonly string[] {
+  const namesOf = (some: typeof settings) => [...new Set(some.map(({ name }) => name))].join(', ')
   const listed = (title: string, wanted: string): readonly string[] => {
-    const names = new Set(settings.filter(({ use }) => use === wanted).map(({ name }) => name))
-    return names.size === 0 ? [] : [`${title}: ${[...names].join(', ')}.`]
+    const names = namesOf(settings.filter(({ use }) => use === wanted))
+    return names === '' ? [] : [`${title}: ${names}.`]
   }
+  const assumed = groupBy(
+    settings.filter(({ use }) => use === 'assumed'),
+    ({ reason }) => reason,
+  )
   const counts = levels.map((level) => `${level} ${tried.filter((each) => each.level === level).length}`)
   return [
     ...listed('Applied', 'applied'),
     ...listed('Irrelevant to these questions', 'irrelevant'),
+    ...[...assumed].map(([premise, all]) => `Not modelled: ${namesOf(all)}. The answers assume that ${premise}.`),
     `Tried: ${counted(tried.length, 'incident')} (${counts.join(', ')}). "Not found" is no proof.`,
     ...limits,
   ]

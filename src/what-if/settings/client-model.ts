@@ -6,6 +6,7 @@ import type { PlannedConsumer, PlannedProducer } from '../../sim/plan/what-if.ts
 import { type Gap, OF_GROUP } from '../gap.ts'
 import type { Given } from './given.ts'
 import type { Names } from './names.ts'
+import type { Premises } from './premises.ts'
 
 type Connection = Pick<PlannedClient, 'like'> & {
   readonly timeouts: NonNullable<PlannedClient['timeouts']> & {
@@ -44,10 +45,12 @@ export interface ClientModel {
   consumer(given: Given, load: Load): ModelledConsumer
   /** The settings that cannot change an answer. */
   readonly irrelevant: Names
+  /** Those that can only if they break a premise of the search. */
+  readonly premises: Premises
   /** The other settings that the client has. */
   readonly notModelled: Names
-  /** The values with which some of those are irrelevant: their default, or a number from that one up. */
-  readonly harmless: Readonly<Record<string, string | { readonly min: number }>>
+  /** The values with which some of those are irrelevant: their default, or a number from `min` up and the one that turns it `off`. */
+  readonly harmless: Readonly<Record<string, string | { readonly min: number; readonly off?: number }>>
   /** How the simulated client differs from the real one, as sentences. */
   readonly differences: readonly string[]
 }

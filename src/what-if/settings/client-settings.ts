@@ -9,6 +9,7 @@ import { java } from './java.ts'
 import { kafkajs } from './kafkajs.ts'
 import { librdkafka } from './librdkafka.ts'
 import { anyOf } from './names.ts'
+import { premiseOf } from './premises.ts'
 
 export const clientModels: Readonly<Record<ClientName, ClientModel>> = { java, librdkafka, kafkajs }
 
@@ -34,15 +35,18 @@ export function clientSettingsOf(
 }
 
 function classify(both: Readonly<Record<Role, Given>>, name: string, client: ClientName, role: Role): void {
-  const { irrelevant, notModelled, harmless } = clientModels[client]
+  const { irrelevant, premises, notModelled, harmless } = clientModels[client]
   const given = both[role]
   const value = given.peek(name)!
   const reach = role === 'consumer' ? OF_GROUP : {}
   if (WAITS.has(name) && Number(value) > WAIT_MS_MAX)
     return given.leaveOut(name, 'such a long wait delays records, and can exceed a timeout', reach)
   const usual = Object.hasOwn(harmless, name) ? harmless[name] : undefined
-  if (irrelevant.has(name) || (typeof usual === 'object' ? Number(value) >= usual.min : value === usual))
-    return given.ignore(name)
+  const isHarmless =
+    typeof usual === 'object' ? Number(value) >= usual.min || Number(value) === usual.off : value === usual
+  if (isHarmless || irrelevant.has(name)) return given.ignore(name)
+  const premise = premiseOf(premises, name)
+  if (premise !== undefined) return given.assume(name, premise)
   const otherRole = role === 'producer' ? 'consumer' : 'producer'
   if (modelledNames(client, otherRole).has(name)) {
     // Both may be configured by one file. Otherwise it may have been meant for the other.
@@ -59,7 +63,8 @@ function classify(both: Readonly<Record<Role, Given>>, name: string, client: Cli
   const known = [...given.known]
   const meant = nearestName(name, known) ?? known.find((each) => `.${folded(name)}`.endsWith(`.${folded(each)}`))
   if (meant !== undefined) throw given.refusal(name, problem + didYouMean([meant]))
-  const other = nearestName(name, [...irrelevant.listed, ...notModelled.listed, ...modelledNames(client, otherRole)])
+  const listed = [irrelevant, notModelled, ...Object.values(premises)].flatMap((names) => names.listed)
+  const other = nearestName(name, [...listed, ...modelledNames(client, otherRole)])
   given.leaveOut(name, `it is not a known setting of ${client}${didYouMean(other === undefined ? [] : [other])}`)
 }
 

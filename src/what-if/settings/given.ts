@@ -6,13 +6,17 @@
 import { printable } from '../../render/printable.ts'
 import { type Gap, gap, type Reach } from '../gap.ts'
 import { type Part, partWords, WhatIfError, type WhatIfSettings } from '../options.ts'
+import { type Premise, premiseWords } from './premises.ts'
 
-/** What became of a setting. `notModelled` means that it could change an answer, and the search does not know how. */
+/**
+ * What became of a setting. An `irrelevant` one cannot change an answer. The others are not modelled
+ * unless they are `applied`: an `assumed` one matters only if it breaks a premise of the search, and a `notModelled` one is a gap.
+ */
 export interface SettingUse {
   readonly part: Part
   readonly name: string
-  readonly use: 'applied' | 'irrelevant' | 'notModelled'
-  /** Why it is not modelled. */
+  readonly use: 'applied' | 'irrelevant' | 'assumed' | 'notModelled'
+  /** Why it is not modelled, or what is assumed. */
   readonly reason?: string
 }
 
@@ -115,6 +119,11 @@ export class Given {
   /** Marks these as irrelevant. */
   ignore(...names: readonly string[]): void {
     for (const name of names) this.#note(name, 'irrelevant')
+  }
+
+  /** Marks it as harmless under this premise. */
+  assume(name: string, premise: Premise): void {
+    this.#note(name, 'assumed', premiseWords[premise])
   }
 
   /** Marks it as not modelled, unless its value is empty, which asks for nothing. */

@@ -39,17 +39,27 @@ export const java: ClientModel = {
     }
   },
   irrelevant: anyOf(
-    'bootstrap.servers|client.(id|dns.lookup)|group.id|(key|value).(de)?serializer(.*)?|(ssl|sasl|security|metric|metrics|config.providers)(.*)?',
-    'compression.*|batch.size|(send|receive).buffer.bytes|check.crcs|enable.metrics.push|allow.auto.create.topics|exclude.internal.topics',
-    'fetch.(min.bytes|max.bytes|max.wait.ms)|connections.max.idle.ms|metadata.max.idle.ms|(schema.registry|basic.auth).*',
-    'linger.ms|max.partition.fetch.bytes|specific.avro.reader|auto.register.schemas|use.latest.version|spring.(json|deserializer).*',
+    'client.id|metrics.*|enable.metrics.push|compression.*.level|check.crcs|allow.auto.create.topics|exclude.internal.topics',
+    'metadata.max.idle.ms',
   ),
+  premises: {
+    connections: anyOf('bootstrap.servers|client.dns.lookup|group.id|(ssl|sasl|security)(.*)?'),
+    plugins: anyOf('metric.reporters|config.providers(.*)?'),
+    load: anyOf(
+      'batch.size|linger.ms|(send|receive).buffer.bytes|fetch.(min.bytes|max.bytes|max.wait.ms)|max.partition.fetch.bytes',
+    ),
+    encoding: anyOf(
+      '(key|value).(de)?serializer(.*)?|compression.type|(schema.registry|basic.auth).*|spring.(json|deserializer).*',
+      'specific.avro.reader|auto.register.schemas|use.latest.version',
+    ),
+  },
   notModelled: anyOf(
-    'buffer.memory|max.block.ms|max.request.size|partitioner.*|interceptor.classes|client.rack',
+    'buffer.memory|max.block.ms|max.request.size|partitioner.*|interceptor.classes|client.rack|connections.max.idle.ms',
     'group.remote.assignor|metadata.recovery.*|socket.connection.setup.timeout.max.ms|transaction.two.phase.commit.enable',
   ),
   harmless: {
     'buffer.memory': { min: 33_554_432 },
+    'connections.max.idle.ms': { min: 60_000, off: -1 },
     'max.block.ms': { min: 60_000 },
     'max.request.size': { min: 1_048_576 },
     'partitioner.ignore.keys': 'false',

@@ -77,10 +77,12 @@ export const kafkajs: ClientModel = {
       gaps: isAutomatic ? [] : [UNSENT_COMMIT],
     }
   },
-  irrelevant: anyOf(
-    'brokers|clientId|groupId|(ssl|sasl)(.*)?|logLevel|compression|allowAutoTopicCreation|(min|max)Bytes(PerPartition)?',
-    'maxWaitTimeInMs|authenticationTimeout|reauthenticationThreshold',
-  ),
+  irrelevant: anyOf('clientId|logLevel|allowAutoTopicCreation'),
+  premises: {
+    connections: anyOf('brokers|groupId|(ssl|sasl)(.*)?|authenticationTimeout|reauthenticationThreshold'),
+    load: anyOf('(min|max)Bytes(PerPartition)?|maxWaitTimeInMs'),
+    encoding: anyOf('compression'),
+  },
   notModelled: anyOf(
     'timeout|enforceRequestTimeout|retry.*|rebalanceTimeout|autoCommit(Interval|Threshold)|partitionsConsumedConcurrently',
     'eachBatchAutoResolve|rackId|createPartitioner|partitionAssigners',

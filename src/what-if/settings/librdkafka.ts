@@ -59,16 +59,24 @@ export const librdkafka: ClientModel = {
     }
   },
   irrelevant: anyOf(
-    'bootstrap.servers|metadata.broker.list|client.(id|dns.lookup)|group.id|(ssl|sasl|security|https|log|statistics).*|enable.(ssl|sasl).*',
-    'debug|log_level|compression.*|batch.(size|num.messages)|linger.ms|queue.buffering.max.ms|sticky.partitioning.linger.ms|check.crcs',
-    'socket.((send|receive).buffer.bytes|keepalive.enable|nagle.disable)|fetch.(min.bytes|max.bytes|wait.max.ms)|queued.*',
-    'api.version.*|broker.(version|address).*|enable.(partition.eof|metrics.push)|allow.auto.create.topics|connections.max.idle.ms',
-    'delivery.report.only.error|(schema.registry|basic.auth).*|max.partition.fetch.bytes|fetch.message.max.bytes',
+    'client.id|(log|statistics).*|debug|log_level|compression.level|check.crcs|enable.(partition.eof|metrics.push)',
+    'allow.auto.create.topics|delivery.report.only.error',
   ),
+  premises: {
+    connections: anyOf(
+      'bootstrap.servers|metadata.broker.list|client.dns.lookup|group.id|(ssl|sasl|security|https).*|enable.(ssl|sasl).*',
+      'broker.address.*|socket.keepalive.enable',
+    ),
+    load: anyOf(
+      'batch.(size|num.messages)|linger.ms|queue.buffering.max.ms|sticky.partitioning.linger.ms|queued.*|max.partition.fetch.bytes',
+      'socket.((send|receive).buffer.bytes|nagle.disable)|fetch.(min.bytes|max.bytes|message.max.bytes|wait.max.ms)',
+    ),
+    encoding: anyOf('compression.(type|codec)|(schema.registry|basic.auth).*'),
+  },
   notModelled: anyOf(
     'queue.buffering.*|(receive.)?message.(copy.)?max.bytes|fetch.*|partitioner|client.rack|topic.*',
     'metadata.*|socket.max.fails|group.remote.assignor|enable.gapless.guarantee|coordinator.query.interval.ms|offset.store.*',
-    'auto.commit.enable|queuing.strategy|plugin.library.paths|max.poll.records',
+    'auto.commit.enable|queuing.strategy|plugin.library.paths|max.poll.records|(api|broker).version.*|connections.max.idle.ms',
   ),
   harmless: {
     'queue.buffering.max.messages': { min: 100_000 },
@@ -76,6 +84,8 @@ export const librdkafka: ClientModel = {
     'message.max.bytes': { min: 1_000_000 },
     'receive.message.max.bytes': { min: 100_000_000 },
     'enable.gapless.guarantee': 'false',
+    'api.version.request': 'true',
+    'connections.max.idle.ms': { min: 60_000, off: 0 },
     partitioner: 'consistent_random',
   },
   differences: [

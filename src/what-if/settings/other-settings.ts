@@ -1,6 +1,6 @@
 /**
- * Decides about the settings of brokers and topics that the search does not read. One is irrelevant if a list here says so, or if it
- * has Kafka's default. Any other is not modelled.
+ * Decides about the settings of brokers and topics that the search does not read. One is irrelevant if it has Kafka's default, or if no
+ * value of it can change an answer. Any other is not modelled, and is a gap unless one of the search's premises covers it.
  */
 
 import { brokerSetting, isUnknownName, meantSetting } from '../../broker/config/broker-settings.ts'
@@ -12,54 +12,78 @@ import { didYouMean, nearestName } from '../../world/nearest-name.ts'
 import { OF_GROUP, type Reach } from '../gap.ts'
 import type { Given } from './given.ts'
 import { anyOf, type Names } from './names.ts'
+import { type Premises, premiseOf } from './premises.ts'
 
 const IRRELEVANT = anyOf(
-  '(node|broker).id|(advertised.)?listeners|listener.*|*.listener.(name|names)|controller.quorum.bootstrap.servers|security.*',
-  '(ssl|sasl|delegation|principal|authorizer|metric|metrics|kafka.metrics|telemetry|config.providers)(.*)?|super.users|allow.everyone.*',
-  '(metadata.)?log.(dir|dirs)|num.(io|network|recovery|replica).*|*.threads|socket.(send|receive|listen).*|*.buffer.(bytes|size)',
-  'queued.max.*|*.purgatory.*|(auto.create.topics|delete.topic).enable|compression.*|*.compression.codec|*.segment.bytes',
-  'log.(roll|index|segment|cleaner).*|log.preallocate|*.retention.check.interval.ms|log.message.timestamp.type|metadata.(log|max).*',
-  '(offsets.topic|transaction.state.log).num.partitions|share.*|group.(share|streams).*|(advertised.)?(host.name|port)',
-  '*.policy.class.name|early.start.listeners|connection.failed.*|connections.max.reauth.ms|controller.performance.*|*quota.window.*',
-  '(replica.)?fetch.(response.)?max.bytes|max.incremental.fetch.*|offset.metadata.max.bytes|errors.deadletterqueue.*|unstable.*',
-  'zookeeper.*|broker.id.generation.enable|reserved.broker.max.id|password.encoder.*|log.message.downconversion.enable',
-  'cruise.control.metrics.*|confluent.(support|metrics|license|telemetry|reporters|metadata|security|authorizer|http|schema)(.*)?',
+  // They only observe.
+  '(metrics|kafka.metrics.polling|telemetry|controller.performance|cruise.control.metrics).*|confluent.(support|metrics|telemetry).*',
+  // The topic exists, nobody administers it, and its consumers are current ones in an ordinary group.
+  '(auto.create.topics|delete.topic).enable|*.policy.class.name|share.*|group.(share|streams).*|errors.deadletterqueue.*',
+  '(log.)?message.(timestamp.type|downconversion.enable)|compression.*.level|*.compression.codec|file.delete.delay.ms',
+  // The incidents strike the coordinators wherever they are.
+  '(offsets.topic|transaction.state.log).num.partitions',
 )
-const TOPIC_IRRELEVANT = anyOf(
-  '(segment|index|compression|file).*|preallocate|message.(timestamp.type|downconversion.enable)|confluent.(key|value).*',
-  // The policy that turns compaction on is not modelled itself.
-  'delete.retention.ms|(min|max).compaction.lag.ms|min.cleanable.dirty.ratio',
-)
-/** A value above the default only refuses less, or forgets later. */
+const PREMISES: Premises = {
+  disk: anyOf('(metadata.)?log.(dir|dirs)'),
+  connections: anyOf(
+    '(node|broker).id|broker.id.generation.enable|reserved.broker.max.id|(advertised.)?(listeners|host.name|port)|listener.*',
+    '*.listener.(name|names)|controller.quorum.bootstrap.servers|early.start.listeners|connection.failed.*',
+    '(security|ssl|sasl|delegation|principal|password.encoder).*|super.users|allow.everyone.*|confluent.(license|http)(.*)?',
+    'zookeeper.(connection.timeout.ms|set.acl|clientCnxnSocket|ssl.*)',
+  ),
+  plugins: anyOf('(metric|kafka.metrics).reporters|config.providers(.*)?|confluent.(reporters|schema).*'),
+  load: anyOf(
+    'num.(io|network|recovery|replica).*|*.threads|socket.(send|receive|listen).*|*.buffer.(bytes|size)|*.purgatory.*',
+    'queued.max.*|max.incremental.fetch.*|*quota.window.*|log.cleaner.*',
+    // These are the topic's names for some of the cleaner's settings. The policy that turns compaction on is a gap.
+    'delete.retention.ms|(min|max).compaction.lag.ms|min.cleanable.dirty.ratio',
+  ),
+  segments: anyOf(
+    '*.segment.bytes|log.(roll|index|segment).*|(segment|index).*|(log.)?preallocate|*.retention.check.interval.ms|metadata.(log|max).*',
+  ),
+  encoding: anyOf('compression.type'),
+}
+/** A value above the default only refuses less, forgets later, or fetches more at a time. */
 const LIMITS = anyOf(
   'message.max.bytes|max.message.bytes|socket.request.max.bytes|(producer|transactional).id.expiration.ms|connections.max.idle.ms',
+  '(replica.)?fetch.(response.)?max.bytes|offset.metadata.max.bytes',
 )
+/** The usual places whose files are in memory, or are deleted at a reboot. Only the path is known, and not what is mounted there. */
+const VOLATILE_PATH =
+  /(^|,)\s*(\/private)?\/(dev\/shm|run|var\/run)(\/|,|$)|(^|[^a-z])(te?mp|tmpfs|ramfs|ram-?disk|ephemeral)([^a-z]|$)/i
 
 const REASONS: readonly (readonly [Names, string, Reach?])[] = [
   [anyOf('broker.rack'), 'racks fail only if their number is given', { level: 'one' }],
+  [
+    anyOf('authorizer.*|confluent.(authorizer|security|metadata).*'),
+    'its rules may refuse requests, and the search allows all',
+  ],
+  [anyOf('confluent.(key|value).*'), 'the brokers may refuse records that fail the validation'],
   [anyOf('replica.selector.class'), 'consumers read from the leader', OF_GROUP],
   [
     anyOf('message.max.bytes|max.message.bytes|socket.request.max.bytes'),
     'all simulated records are small',
     { questions: ['lost', 'writesStop'] },
   ],
-  [anyOf('group.*|offsets.*'), 'the search runs without it', OF_GROUP],
+  [anyOf('group.*|(offset|offsets).*'), 'the search runs without it', OF_GROUP],
 ]
 
 /** `isRead` says whether the search reads a name. @throws {WhatIfError} for a misspelling of such a name */
 export function classifyBrokerSetting(given: Given, name: string, isRead: (name: string) => boolean): void {
-  if (IRRELEVANT.has(name) && !isUnknownName(name)) return given.ignore(name)
   if (!isUnknownName(name)) return classify(given, name, brokerDefault(name))
   const meant = meantSetting(name)
   if (meant !== undefined && isRead(meant))
     throw given.refusal(name, `brokers have no setting ${name}${didYouMean([meant])}`)
-  if (IRRELEVANT.has(meant ?? name)) return given.ignore(name)
+  // Kafka 4.4 lacks the settings of earlier versions, of plugins and of vendors.
+  const known = [name, meant ?? name].find((each) => IRRELEVANT.has(each) || premiseOf(PREMISES, each) !== undefined)
+  if (known !== undefined && IRRELEVANT.has(known)) return given.ignore(name)
+  if (known !== undefined) return given.assume(name, premiseOf(PREMISES, known)!)
+  if (anyOf('(zookeeper|confluent).*').has(name)) return classify(given, name, undefined)
   given.leaveOut(name, `Kafka has no such setting${didYouMean(meant === undefined ? [] : [meant])}`)
 }
 
 /** Kafka refuses an unknown setting of a topic. @throws {WhatIfError} */
 export function classifyTopicSetting(given: Given, name: string): void {
-  if (isTopicSetting(name) && TOPIC_IRRELEVANT.has(name)) return given.ignore(name)
   const all = [...topicSettings(), ...topicSettingsWithoutEffect]
   if (isTopicSetting(name)) return classify(given, name, all.find((each) => each.name === name)?.default)
   const names = all.map((each) => each.name)
@@ -90,7 +114,13 @@ function isDefault(value: string, usual: unknown): boolean {
 
 function classify(given: Given, name: string, usual: unknown): void {
   const value = given.peek(name)!
-  if (isDefault(value, usual) || (LIMITS.has(name) && Number(value) > Number(usual))) return given.ignore(name)
+  const premise = premiseOf(PREMISES, name)
+  if (premise === 'disk' && VOLATILE_PATH.test(value))
+    return given.leaveOut(name, 'the files in such a folder may not survive a reboot', { level: 'routine' })
+  const isHarmless = isDefault(value, usual) || (LIMITS.has(name) && Number(value) > Number(usual))
+  if (isHarmless || IRRELEVANT.has(name) || (name.startsWith('confluent.') && value === 'false'))
+    return given.ignore(name)
+  if (premise !== undefined) return given.assume(name, premise)
   const [, reason = 'the search runs without it', reach] = REASONS.find(([names]) => names.has(name)) ?? []
   given.leaveOut(name, reason, reach)
 }

@@ -4,7 +4,7 @@ import { parseProperties } from '../../../src/project/properties.ts'
 import { questions } from '../../../src/sim/plan/what-if.ts'
 import { gapsOf } from '../../../src/what-if/notes.ts'
 import type { Part, WhatIfSetup } from '../../../src/what-if/options.ts'
-import { remedyLines } from '../../../src/what-if/report/words.ts'
+import { remedyLines, scopeLines } from '../../../src/what-if/report/words.ts'
 import type { Remedy, WhatIfResult } from '../../../src/what-if/result.ts'
 import { candidatesFor, changed } from '../../../src/what-if/search/changes.ts'
 import { setupOf } from '../../../src/what-if/setup.ts'
@@ -18,6 +18,7 @@ const shipped = Object.fromEntries(
     value,
   ]),
 )
+const onDisk = { ...shipped, 'log.dirs': '/var/lib/kafka,/mnt/attempt' }
 const ofBroker = { 'process.roles': 'broker', 'min.insync.replicas': 2 }
 const kafkaDefaults = (kind: string) =>
   readFileSync('test/unit/broker/config/kafka-4.4-settings.tsv', 'utf8')
@@ -26,12 +27,12 @@ const kafkaDefaults = (kind: string) =>
     .flatMap(([of, name, , , value]) => (of === kind && value !== 'null' && value !== '-' ? [[name, value]] : []))
 
 test.for<[string, WhatIfSetup]>([
-  ["Kafka's server.properties", { settings: shipped }],
-  ["Kafka's broker.properties", { settings: { ...shipped, 'process.roles': 'broker' } }],
+  ["Kafka's server.properties", { settings: onDisk }],
+  ["Kafka's broker.properties", { settings: { ...onDisk, 'process.roles': 'broker' } }],
   [
     "all of Kafka's defaults",
     {
-      settings: Object.fromEntries(kafkaDefaults('broker')),
+      settings: { ...Object.fromEntries(kafkaDefaults('broker')), 'log.dir': '/data' },
       topicSettings: Object.fromEntries(kafkaDefaults('topic')),
     },
   ],
@@ -53,6 +54,17 @@ test.for<[WhatIfSetup, readonly string[]]>([
   [{ producer: { 'linger.ms': 60_000 } }, questions],
   [{ producer: { 'max.block.ms': 0 } }, questions],
   [{ consumer: { 'client.rack': 'a' } }, GROUP],
+  [{ consumer: { 'connections.max.idle.ms': 1 } }, GROUP],
+  [{ client: 'librdkafka', producer: { 'api.version.request': false } }, questions],
+  [{ settings: shipped }, questions],
+  [{ settings: { 'log.dirs': '/data,/dev/shm/kafka' } }, questions],
+  [{ settings: { 'metadata.log.dir': 'C:\\Temp\\kafka' } }, questions],
+  [{ settings: { 'authorizer.class.name': 'StandardAuthorizer' } }, questions],
+  [{ settings: { 'connections.max.reauth.ms': 1000 } }, questions],
+  [{ settings: { 'replica.fetch.max.bytes': 1 } }, questions],
+  [{ settings: { 'zookeeper.session.timeout.ms': 600_000 } }, questions],
+  [{ settings: { 'offset.metadata.max.bytes': 0 } }, GROUP],
+  [{ topicSettings: { 'confluent.value.schema.validation': true } }, questions],
   [{ settings: { KAFKA_HEAP: '1' } }, questions],
   [{ settings: { 'broker.rack': 'a' } }, questions],
   [{ settings: { 'producer.id.expiration.ms': 1000 } }, questions],
@@ -109,13 +121,28 @@ test.for<[Part, string, number, WhatIfSetup]>([
   ['settings', 'group.consumer.session.timeout.ms', 50_000, {}],
   ['settings', 'log.retention.hours', 72, {}],
   ['settings', 'log.flush.interval.ms', 100, {}],
-  ['producer', 'linger.ms', 20, {}],
   ['producer', 'transaction.timeout.ms', 9000, {}],
   ['producer', 'acks', 1, { client: 'librdkafka', producer: { 'request.required.acks': 0 } }],
   ['consumer', 'auto.commit.interval.ms', 100, { consumer: { 'enable.auto.commit': false } }],
 ])('%s %s=%d is not called applied with %j', ([part, name, value, options]) => {
   const { uses } = setupOf({ ...options, [part]: { [name]: value, ...options[part] } })
   expect(uses.find((each) => each.name === name)!.use).toBe('irrelevant')
+})
+
+test('a setting that a premise covers is called not modelled, with that premise', () => {
+  const options = {
+    settings: { 'log.dirs': '/data', 'num.io.threads': 1, 'delete.topic.enable': false },
+    topicSettings: { 'segment.ms': 1000 },
+    producer: { 'linger.ms': 20 },
+  }
+  const result = { settings: setupOf(options).uses, tried: [], limits: [] } as unknown as WhatIfResult
+  expect(openIn(options)).toEqual([])
+  expect(scopeLines(result).slice(0, -1)).toEqual([
+    'Irrelevant to these questions: delete.topic.enable.',
+    'Not modelled: log.dirs. The answers assume that the folders are on a disk that survives a reboot.',
+    'Not modelled: num.io.threads, linger.ms. The answers assume that brokers and clients keep up with the load.',
+    'Not modelled: segment.ms. The answers assume that no segment is closed during an incident.',
+  ])
 })
 
 test('no change that is offered opens a question', () => {

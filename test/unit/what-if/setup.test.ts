@@ -11,14 +11,14 @@ test("an unset setting has Kafka's default, or the client's", () => {
   expect(setupOf({ client: 'kafkajs' }).consumer.planned).toMatchObject({ sessionTimeoutMs: 30_000 })
 })
 
-test('each given setting is applied, irrelevant or not modelled', () => {
+test('each given setting is applied, assumed to be harmless, or a gap', () => {
   const { uses } = setupOf({
     settings: { 'min.insync.replicas': 2, 'log.dirs': '/data', 'replica.selector.class': 'Nearest' },
     producer: { acks: 'all', 'batch.size': 1, 'buffer.memory': 1, 'bootstrap.server': 'kafka' },
   })
   expect(uses.map(({ use }) => use)).toEqual([
-    ...['applied', 'irrelevant', 'notModelled'],
-    ...['applied', 'irrelevant', 'notModelled', 'notModelled'],
+    ...['applied', 'assumed', 'notModelled'],
+    ...['applied', 'assumed', 'notModelled', 'notModelled'],
   ])
   expect(uses.at(-1)!.reason).toContain('did you mean bootstrap.servers?')
 })
@@ -79,7 +79,7 @@ test('a long fetch wait and a short retention are not modelled', () => {
     setupOf({ topicSettings: { 'retention.ms': retentionMs }, consumer: { 'fetch.max.wait.ms': waitMs } }).uses.map(
       ({ use }) => use,
     )
-  expect(usesWith(500, 86_400_000)).toEqual(['irrelevant', 'irrelevant'])
+  expect(usesWith(500, 86_400_000)).toEqual(['irrelevant', 'assumed'])
   expect(usesWith(600_000, 1000)).toEqual(['notModelled', 'notModelled'])
 })
 
