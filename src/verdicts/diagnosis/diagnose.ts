@@ -25,7 +25,9 @@ export function diagnose(evidence: Evidence, order: StepOrder): Blame | undefine
 function blameFor(evidence: Evidence, order: StepOrder): Blame | undefined {
   const { differences, disturbance, isStuck } = evidence
   const kind = differences[0]?.kind
-  if (disturbance === 'garbage') return { mistake: 'blocking-record' }
+  // A user's check may also fail at what the service rightly does with such a record.
+  if (disturbance === 'garbage')
+    return isStuck || evidence.hasCrashed || kind !== undefined ? { mistake: 'blocking-record' } : undefined
   if (disturbance === 'no-offsets' && (kind === 'lost' || kind === 'changed')) return { mistake: 'skipped-backlog' }
   if (evidence.hasCrashed)
     return ['broker', 'error', 'outage', 'doubt'].includes(disturbance) ? { mistake: 'unhandled-error' } : undefined

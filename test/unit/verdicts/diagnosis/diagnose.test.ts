@@ -1,83 +1,8 @@
-import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { errorCode } from '../../../../src/protocol/errors.ts'
-import type { TimelineEntry } from '../../../../src/render/timeline.ts'
-import {
-  type Disturbance,
-  type Evidence,
-  type TrailStep,
-  writersOf,
-} from '../../../../src/verdicts/diagnosis/evidence.ts'
-import { explain } from '../../../../src/verdicts/diagnosis/explain.ts'
+import type { Disturbance } from '../../../../src/verdicts/diagnosis/evidence.ts'
 import { RefusedCommits } from '../../../../src/verdicts/diagnosis/refused-commits.ts'
-import { mistakes } from '../../../../src/verdicts/diagnosis/remedies.ts'
-import { StoppedConsumers } from '../../../../src/verdicts/diagnosis/stopped-consumers.ts'
-import { lastingDifferences } from '../../../../src/verdicts/findings/standstill.ts'
-import type { Difference } from '../../../../src/verdicts/judge/difference.ts'
-
-const sites: Record<string, readonly [string, TrailStep['kind']]> = {
-  select: ['db SELECT orders', 'read'],
-  insert: ['db INSERT orders', 'write'],
-  update: ['db UPDATE orders', 'write'],
-  delete: ['db DELETE orders', 'write'],
-  call: ['db SELECT keep_orders', 'write'],
-  end: ['db COMMIT', 'write'],
-  send: ['send to invoices', 'send'],
-  echo: ['send to orders', 'send'],
-  retry: ['send to retries', 'send'],
-  commit: ['commit offsets', 'done'],
-  receive: ['receive from orders', 'receive'],
-  respond: ['respond', 'done'],
-  exit: ['exit', 'exit'],
-  abort: ['abort the transaction', 'abort'],
-  leave: ['leave the group', 'quit'],
-  silence: ['fetch for the last time', 'quit'],
-}
-
-/**
- * Digits name the inputs of a step. The fault makes it fail (!), drops it (?), or lets it take effect (*). Each dot before it is a
- * second.
- */
-function stepsOf(text: string): readonly TrailStep[] {
-  return [...text.matchAll(/([a-z]+)(\d*)([!?*])?/g)].map(({ 1: name, 2: inputs, 3: fault = '', index }, at) => ({
-    atUs: at + 1_000_000 * (text.slice(0, index).split('.').length - 1),
-    who: 'shop-1',
-    process: 'shop',
-    site: `shop: ${sites[name!]![0]}`,
-    kind: sites[name!]![1],
-    marks: [...inputs!].map((input) => `100100${input}`),
-    isStruck: fault !== '',
-    fate: fault === '!' ? 'failed' : fault === '?' ? 'dropped' : undefined,
-  }))
-}
-
-function explained(
-  damage: string,
-  disturbance: Disturbance,
-  healthy: string,
-  steps: string,
-  more?: Partial<Evidence>,
-  timeline: readonly TimelineEntry[] = [],
-) {
-  const [kind, name] = damage.split(' ') as [Difference['kind'], string?]
-  const place = { kind: name === 'invoices' ? 'topic' : 'table', name: name ?? '' } as const
-  const evidence = {
-    differences: name ? [{ kind, place, inputs: ['order-1001001'], item: new Map(), count: 0, expectedCount: 1 }] : [],
-    isStuck: damage === 'stuck',
-    disturbance,
-    steps: stepsOf(steps),
-    healthy: stepsOf(healthy),
-    scale: 1,
-    refusedCommits: 0,
-    hasRequests: false,
-    acks: [-1],
-    clientNames: [],
-  }
-  return explain({ ...evidence, ...more }, timeline, (mark) => `order-${mark}`)
-}
-
-const BOTH = 'insert1 send1 commit1'
-const UPDATE = 'update1 commit1'
+import { BOTH, explained, sites, stepsOf, UPDATE } from './explained.ts'
 
 test.for<readonly [string, string, Disturbance, string, string]>([
   ['early-commit send', 'lost invoices', 'kill', BOTH, 'insert1 send1? commit1 exit'],
@@ -190,6 +115,7 @@ test.for<readonly [string, string, Disturbance, string, string]>([
 })
 
 test.for<readonly [string, string, Disturbance, string, string]>([
+  ['a check fails after garbage, but nothing is lost', 'check', 'garbage', BOTH, BOTH],
   ['a consumer still fetches', 'stuck', 'error', BOTH, 'insert1 send1!'],
   ['a handler may hang', 'stuck', 'error', BOTH, 'insert1 send1! silence'],
   ['nothing has committed the input', 'lost invoices', 'kill', BOTH, 'insert1 send1? exit'],
@@ -246,32 +172,6 @@ test.for<readonly [string, string, Disturbance, string, string]>([
   ['no exit is between the writes', 'changed db.orders', 'kill', 'update1 update1', 'update1 update1 commit1* exit'],
 ])('the cause is not known if %s', ([, ...evidence]) => {
   expect(explained(...evidence).diagnosis).toBeUndefined()
-})
-
-test('the steps that prove a cause are shown, however many others there are', () => {
-  const { steps } = explained(
-    'stuck',
-    'error',
-    BOTH,
-    `${'select1 '.repeat(2)}insert1 update1 delete1 end1 send1! leave`,
-  )
-  expect(steps).toContainEqual(expect.objectContaining({ what: 'leave the group', isDecisive: true }))
-})
-
-test('a consumer has stopped if it has left its group, or has long not fetched', () => {
-  const consumers = new StoppedConsumers()
-  const after = (api: string, seconds: number) => {
-    consumers.note({ who: 'shop-1', process: 'shop' }, api, { groupId: 'shop' }, seconds * 1e6)
-    return consumers.steps(seconds * 1e6).map(({ site }) => site)
-  }
-  expect([after('Fetch', 0), after('LeaveGroup', 1), after('JoinGroup', 2), after('Heartbeat', 9)]).toEqual([
-    [],
-    ['shop: leave the group'],
-    [],
-    ['shop: fetch for the last time'],
-  ])
-  consumers.noteExit('shop-1')
-  expect(consumers.steps(1e9)).toEqual([])
 })
 
 test('a wrong value is not blamed on an error whose step has succeeded later', () => {
@@ -339,98 +239,6 @@ test('an exit is blamed on an error only if the fault gives one', () => {
   expect([after('broker')?.mistake, after('kill')]).toEqual(['unhandled-error', undefined])
 })
 
-test('a repeated request shows both its writes, although they have no marks', () => {
-  const { diagnosis, steps } = explained(
-    'added db.orders',
-    'kill',
-    'insert end respond',
-    'insert end* exit insert end respond',
-    { hasRequests: true },
-  )
-  expect(diagnosis!.mistake).toBe('not-idempotent')
-  expect(steps!.filter(({ what }) => what === 'db INSERT orders')).toHaveLength(2)
-})
-
-test('a wrong value outlasts a standstill once all events of its entity are done', () => {
-  const place = { kind: 'table', name: 'db.orders' } as const
-  const differences = [
-    { kind: 'changed', place, inputs: ['order-1001001'], item: new Map(), count: 1, expectedCount: 1 },
-  ] as const
-  const after = (steps: string) =>
-    lastingDifferences({ differences, steps: stepsOf(steps), healthy: stepsOf(`insert1 commit1 ${UPDATE}`) })
-  expect([after('insert1 commit1 update1!'), after('insert1 commit1 update1! commit1')]).toEqual([[], differences])
-})
-
-test('a process that also consumes gets no advice about offsets for a request', () => {
-  const { diagnosis } = explained(
-    'lost invoices',
-    'kill',
-    `insert1 send1 respond1 ${UPDATE}`,
-    'insert1 send1? respond1 exit',
-  )
-  expect(diagnosis!.cause).toContain('The request was accepted')
-})
-
-test('the steps are those of the input that was hurt', () => {
-  const { steps } = explained('lost invoices', 'error', BOTH, 'insert2 send2 insert1 send1! commit2 commit1')
-  expect(steps!.map(({ what }) => what)).toEqual([
-    'db INSERT orders (order-1001001)',
-    'send to invoices (order-1001001), which fails',
-    'commit offsets (order-1001001)',
-  ])
-})
-
-test.for([
-  ['kafka-python-producer-1', 'send(…).get()'],
-  ['confluent-kafka-go', 'flush()'],
-  ['node-rdkafka', 'wait for each delivery report'],
-  ['app@host (github.com/segmentio/kafka-go)', 'FetchMessage'],
-  ['unknown', 'Turn auto-commit off'],
-])('the remedy for the client %s has %s', ([name, words]) => {
-  const { diagnosis } = explained('lost invoices', 'kill', BOTH, 'insert1 send1? commit1 exit', {
-    clientNames: [name!],
-  })
-  expect(diagnosis!.remedy).toContain(words)
-})
-
-test.for([
-  [['confluent-kafka-javascript'], [], /Turn auto-commit off/, /eachMessage|produce\(/],
-  [
-    ['confluent-kafka-javascript'],
-    ['kafka-javascript/lib/producer.js produce'],
-    /delivery report/,
-    /eachMessage|producer\.send/,
-  ],
-  [[], ['/kafkajs/src/consumer/runner.js processEachBatch'], /when eachBatch returns/, /eachMessage/],
-  [['confluent-kafka-go', 'TxnOffsetCommit'], [], /offsets to the transaction/, /auto/],
-] as const)('the remedy for %s with the calls %s fits that API', ([clientNames, clientCalls, fitting, foreign]) => {
-  const { remedy } = explained('lost invoices', 'kill', BOTH, 'insert1 send1? commit1 exit', {
-    clientNames,
-    clientCalls,
-  }).diagnosis!
-  expect(remedy).toMatch(fitting)
-  expect(remedy).not.toMatch(foreign)
-})
-
-test('the writers of a place are those that name it, or else all writes to its database', () => {
-  const steps = stepsOf('select insert send retry')
-  expect(writersOf({ kind: 'topic', name: 'invoices' }, steps)).toEqual(['shop: send to invoices'])
-  expect(writersOf({ kind: 'table', name: 'db.history' }, steps)).toEqual(['shop: db INSERT orders'])
-})
-
-test('each mistake has its section in the recipes', () => {
-  const recipes = readFileSync(new URL('../../../../docs/testing/recipes.md', import.meta.url), 'utf8').toLowerCase()
-  expect(mistakes.filter((mistake) => !recipes.includes(`### ${mistake.replaceAll('-', ' ')}`))).toEqual([])
-})
-
-test('the steps show the error that is new after the fault, and not one that the service always logs', () => {
-  const error = (what: string) => ({ atUs: 0, who: 'shop-1', what, severity: 'error', pattern: what }) as const
-  const fault = { atUs: 0, who: 'fault', what: 'a kill', fault: true } as const
-  const timeline = [error('no metrics server'), fault, error('no metrics server'), error('mail failed')]
-  const { steps = [] } = explained('stuck', 'kill', 'send1', 'send1', {}, timeline)
-  expect(steps.filter(({ severity }) => severity === 'error').map(({ what }) => what)).toEqual(['mail failed'])
-})
-
 test.for<readonly [string, string, Disturbance, string, string]>([
   ['a total that another write lacks', 'changed db.orders', 'kill', 'insert1 update1', 'insert1* exit insert1'],
   ['work whose commits are refused', 'stuck', 'backlog', 'send1 commit1', `send1* ${'send1 commit1! '.repeat(5)}`],
@@ -449,12 +257,6 @@ test('a site that a handler of errors uses again is no second delivery', () => {
   const healthy = 'receive1 insert1 update1 send1 commit1'
   const steps = 'receive1 insert1 update1 send1! update1 commit1'
   expect(explained('lost invoices', 'error', healthy, steps).diagnosis!.mistake).toBe('swallowed-error')
-})
-
-test('a relay that gives a row up is not told to rethrow to its consumer', () => {
-  const healthy = 'insert1 commit1 select send1 delete1 select'
-  const { remedy } = explained('lost invoices', 'error', healthy, 'insert1 commit1 select send1! delete1').diagnosis!
-  expect(remedy).toContain('Leave the row as it is')
 })
 
 test('an input that comes back from a topic for retries is a repeat, although it follows a commit', () => {
@@ -481,15 +283,6 @@ test('a retry that gets no response is no new attempt at the input', () => {
   const steps = stepsOf(text).map((step, at) => ({ ...step, isUnanswered: at === 1 }))
   expect(explained('lost invoices', 'doubt', BOTH, text).diagnosis?.mistake).toBe('dual-write')
   expect(explained('lost invoices', 'doubt', BOTH, text, { steps }).diagnosis?.mistake).toBe('swallowed-error')
-})
-
-test.for([
-  ['db UPDATE orders', 'FOR UPDATE'],
-  ['db findAndModify orders', 'the document'],
-  ['db SET orders', 'WATCH'],
-])('the remedy for a race at %s fits its database', ([name, words]) => {
-  const steps = stepsOf('update*').map((step) => ({ ...step, site: `shop: ${name}` }))
-  expect(explained('changed db.orders', 'race', '', '', { steps, healthy: steps }).diagnosis?.remedy).toContain(words)
 })
 
 test('a loss after a start in an outage is a degraded start only if the write was never attempted', () => {
