@@ -61,6 +61,8 @@ test('a running cluster passes a limit that its settings keep', { timeout: 600_0
     cluster.bootstrap.join(),
     '--topic',
     'orders',
+    // The test's cluster has a temporary folder.
+    '--set=log.dirs=/data',
     '--fail-on',
     'storedTwice:two',
     '--no-remedy',

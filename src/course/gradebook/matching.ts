@@ -62,14 +62,8 @@ export function matcherOf(students: readonly Enrolled[]): (result: Result) => Ma
 /** Anybody can type a number, so it does not overrule a name that is clearly somebody else's. */
 function matchTo(student: Enrolled, { name, number, sender, files }: Result, isOnlyByNumber: boolean): Match {
   const isPath = name === files || (number !== '' && name.includes(number))
-  const typed = likenessOf(
-    isPath
-      ? partsOf(name)
-          .at(-1)!
-          .replace(/\.\w+$/, '')
-      : name,
-    student,
-  )
+  const lastPart = isPath ? partsOf(name).at(-1) : undefined
+  const typed = likenessOf(lastPart?.replace(/\.\w+$/, '') ?? name, student)
   const label = labelOf(student)
   if (isOnlyByNumber && typed === 'other' && !isPath) {
     return {

@@ -84,7 +84,7 @@ export function classifyBrokerSetting(given: Given, name: string, isRead: (name:
 
 /** Kafka refuses an unknown setting of a topic. @throws {WhatIfError} */
 export function classifyTopicSetting(given: Given, name: string): void {
-  const all = [...topicSettings(), ...topicSettingsWithoutEffect]
+  const all = allTopicSettings()
   if (isTopicSetting(name)) return classify(given, name, all.find((each) => each.name === name)?.default)
   const names = all.map((each) => each.name)
   const meant = topicSettings().find(({ synonym }) => synonym === name)?.name ?? nearestName(name, names)
@@ -93,7 +93,7 @@ export function classifyTopicSetting(given: Given, name: string): void {
 
 /** Whether Kafka, an earlier version of it, or a vendor has such a setting of topics. */
 export function isTopicSetting(name: string): boolean {
-  const isKnown = [...topicSettings(), ...topicSettingsWithoutEffect].some((each) => each.name === name)
+  const isKnown = allTopicSettings().some((each) => each.name === name)
   return (
     isKnown || anyOf('confluent.*|message.(format.version|downconversion.enable|timestamp.difference.max.ms)').has(name)
   )
@@ -102,6 +102,10 @@ export function isTopicSetting(name: string): boolean {
 /** Whether the value of a broker's setting is the default of Kafka 4.4. */
 export function isBrokerDefault(name: string, value: string): boolean {
   return isDefault(value, brokerDefault(name))
+}
+
+function allTopicSettings() {
+  return [...topicSettings(), ...topicSettingsWithoutEffect]
 }
 
 function brokerDefault(name: string): unknown {
