@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { OutcomeClock } from '../../../src/testing/simulated/compare/outcome-clock.ts'
 import type { Judgement } from '../../../src/verdicts/judge/difference.ts'
 import { compare } from '../../../src/verdicts/judge/differences.ts'
 import { learnFrom } from '../../../src/verdicts/judge/expectation.ts'
@@ -67,6 +68,28 @@ describe('in a simulation', () => {
     const { unjudged } = judged(writers['a constant']!, { offMs: 5 * MINUTE })
     expect(unjudged[0]!.reason).toContain('is 2026-05-01T10:05:00.000Z instead of 2026-05-01T10:00:00.000Z')
     expect(verdictOf(judged(writers['a constant']!, { offMs: -5 * MINUTE }))).toBe('changed')
+  })
+
+  test('healthy runs may agree on the time of one input by chance', () => {
+    const outcomeOf = (...seconds: number[]): Outcome => {
+      const inputs = seconds.map((_, at) => itemOf({ key: `o-${at}` }))
+      const items = seconds.map((each, at) => itemOf({ key: `o-${at}`, at: iso(START + DAY + each * SECOND) }))
+      const clock = { fromMs: START, toMs: START + 3 * MINUTE }
+      return { places: [{ kind: 'topic', name: 'out', items }], inputs, refused: [], lastSerial: 0, clock }
+    }
+    const runs = [outcomeOf(1, 97), outcomeOf(170, 97)].map((outcome) => ({ outcome, before: [] }))
+    expect(verdictOf(compare(learnFrom(runs, {}), outcomeOf(30, 30)))).toBe('passed')
+  })
+
+  test('a run that waits for a wrong time to go away does not excuse it by that', () => {
+    let nowUs = 20e6
+    const clock = new OutcomeClock(() => nowUs)
+    const lengthWith = (at: number) => {
+      const { fromMs, toMs } = clock.spanOf([{ kind: 'topic', name: 'out', items: [itemOf({ at })] }])
+      nowUs += 600e6
+      return (toMs - fromMs) / SECOND
+    }
+    expect([1, 1, 2].map(lengthWith)).toEqual([20, 20, 1220])
   })
 
   test('a random delay is allowed, and the later time of a retry is unjudged', () => {

@@ -30,6 +30,7 @@ import type { CommittedRecords } from '../run/committed-records.ts'
 import type { LoadedDefinition } from '../run/load-definition.ts'
 import type { Instance } from '../run/steps.ts'
 import { Consumers } from './consumers.ts'
+import { OutcomeClock } from './outcome-clock.ts'
 import { type RunOutcome, readOutcome } from './read-outcome.ts'
 import { findingOf, garbageFinding, isShort, type RunState, stuck } from './run-finding.ts'
 import { SiteRecorder } from './site-recorder.ts'
@@ -95,6 +96,7 @@ export class RunComparison {
   /** Set once the model exists. */
   consumers!: Consumers
   readonly #options: ComparisonOptions
+  readonly #clock: OutcomeClock
   #records!: CommittedRecords
   #before: readonly Place[] = []
   #begunUs = 0
@@ -105,6 +107,7 @@ export class RunComparison {
 
   constructor(options: ComparisonOptions) {
     this.#options = options
+    this.#clock = new OutcomeClock(options.run.nowUs)
     this.trail = new RunTrail(options.run.nowUs)
     this.recorder = options.baseline === undefined ? new SiteRecorder(options.run.nowUs) : undefined
   }
@@ -183,8 +186,10 @@ export class RunComparison {
 
   /** A clause for the message of a user's check that fails. Before the end of a run, only what is doubled means anything. */
   differenceClause(isAtEnd: boolean): string {
-    const { baseline } = this.#options
+    const { baseline, run } = this.#options
     if (!isAtEnd) this.#latest = undefined
+    // After garbage only losses count, and inputs that are still on their way would be blamed on it.
+    if (!isAtEnd && run.plan.application?.oddInput?.kind === 'undecodable') return ''
     const all = (baseline && this.#compare(baseline)?.differences) ?? []
     const differences = all.filter(({ kind }) => isAtEnd || kind === 'doubled')
     return differences.length === 0 ? '' : `; ${describeDifferences(differences)}`
@@ -366,12 +371,12 @@ export class RunComparison {
   }
 
   #read(mayUseEffects = false): RunOutcome | undefined {
-    const { run, definition, participation, databases, feeder, steps } = this.#options
+    const { definition, participation, databases, feeder, steps } = this.#options
     const hasEffects = mayUseEffects || steps().some(({ step, canBeLost }) => step === 'effect' && !canBeLost)
     const outside = hasEffects ? definition.outside : undefined
     const sources = { ...definition, participation, databases, records: this.#records, received: this.received }
     try {
-      return readOutcome({ ...sources, feeder, outside, nowUs: run.nowUs() })
+      return readOutcome({ ...sources, feeder, outside, clock: this.#clock })
     } catch (error) {
       if (error instanceof NotReadable) return undefined
       throw error

@@ -2,7 +2,6 @@
 
 import { types } from 'node:util'
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
-import { DEFAULT_EPOCH_MS } from '../../../sim/devices/sim-clock.ts'
 import { bookkeepingOf } from '../../../verdicts/judge/telling-names.ts'
 import type { Unjudged } from '../../../verdicts/judge/unjudged.ts'
 import { type Item, itemOf, type Outcome, type Place, splitAt } from '../../../verdicts/outcome/outcome.ts'
@@ -19,6 +18,7 @@ import type { Participation } from '../limits/participation.ts'
 import type { RunningDatabase } from '../outside/databases/running-database.ts'
 import type { RunRegistry } from '../outside/http/registry-handler.ts'
 import type { CommittedRecords } from '../run/committed-records.ts'
+import type { OutcomeClock } from './outcome-clock.ts'
 
 export interface OutcomeSources {
   readonly simulation: Simulation<unknown>
@@ -31,7 +31,7 @@ export interface OutcomeSources {
   readonly feeder: Feeder | undefined
   /** Undefined unless a process has called `effect`. Handlers may keep all kinds of notes there, and their requests say more. */
   readonly outside: unknown
-  readonly nowUs: number
+  readonly clock: OutcomeClock
 }
 
 export interface RunOutcome extends Outcome {
@@ -77,7 +77,7 @@ export function readOutcome(sources: OutcomeSources): RunOutcome {
       ...fed.map(() => undefined),
       ...rows.map(({ lane }) => lane),
     ],
-    clock: { fromMs: DEFAULT_EPOCH_MS, toMs: DEFAULT_EPOCH_MS + sources.nowUs / 1000 },
+    clock: sources.clock.spanOf(places),
     refused: fed.filter(({ state }) => state === 'refused').map(requestItem),
     lastSerial: Math.max(0, ...contents.map(({ lastSerial }) => lastSerial)),
     omitted: [...contents.flatMap(({ omitted }) => omitted), ...received.omitted],

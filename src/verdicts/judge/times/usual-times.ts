@@ -38,7 +38,10 @@ interface Slot {
 export class UsualTimes {
   /** By the key of the group, the field, and the position in its value. */
   readonly #slots = new Map<string, Map<string, Slot[]>>()
-  /** By field: how far the healthy runs differ at most. A service may add a random delay. */
+  /**
+   * By field and position: how far the healthy runs differ at most, because a service may add a random delay. A time is absent only if they
+   * agree on it in all groups, because they can agree in one by chance.
+   */
   readonly #spreadsMs = new Map<string, number>()
   readonly #healthy: Span
 
@@ -60,7 +63,10 @@ export class UsualTimes {
           }
         }
     for (const [field, slots] of [...this.#slots.values()].flatMap((ofGroup) => [...ofGroup]))
-      for (const slot of slots) this.#spreadsMs.set(field, Math.max(this.#spreadsMs.get(field) ?? 0, spreadOf(slot)))
+      for (const [at, slot] of slots.entries()) {
+        const name = `${field} ${at}`
+        if (!isSteady(slot)) this.#spreadsMs.set(name, Math.max(this.#spreadsMs.get(name) ?? 0, spreadOf(slot)))
+      }
   }
 
   /** The fields of an item of this group whose times the clock does not explain for certain. */
@@ -70,22 +76,15 @@ export class UsualTimes {
         const slot = slots[at]
         if (slot === undefined || slot.values.has(ms)) return []
         const usualMs = nearest(ms, slot.values.keys())
-        const verdict = isSteady(slot)
-          ? this.#judgeSteady(ms, usualMs, leeway)
-          : this.#judgeVarying(ms, usualMs, field, leeway)
+        const spreadMs = this.#spreadsMs.get(`${field} ${at}`)
+        const verdict =
+          spreadMs === undefined ? this.#judgeSteady(ms, usualMs, leeway) : judgeVarying(ms, usualMs, spreadMs, leeway)
         return verdict === 'right'
           ? []
           : { field, expected: slot.values.get(usualMs)!, isDoubtful: verdict !== 'wrong' }
       })
       return odd.find(({ isDoubtful }) => !isDoubtful) ?? odd.slice(0, 1)
     })
-  }
-
-  #judgeVarying(ms: number, usualMs: number, field: string, { clock, inputTimes }: TimeLeeway) {
-    // The order of the inputs decides whose time comes last.
-    const isOtherInput = inputTimes.has(ms) && inputTimes.has(usualMs)
-    const isOfClock = mayBeDelayed(ms, usualMs, clock, this.#spreadsMs.get(field)) || mayHaveJumped(ms, usualMs, clock)
-    return isOtherInput || isOfClock ? 'right' : 'wrong'
   }
 
   #judgeSteady(ms: number, usualMs: number, { clock, hadOneProcess }: TimeLeeway) {
@@ -97,6 +96,13 @@ export class UsualTimes {
     const hasSeconds = usualMs % 1000 === 0 && (usualMs % MINUTE_MS !== 0 || ms % MINUTE_MS !== 0)
     return isClockItself || (hadOneProcess && isDelayed && hasSeconds) ? 'right' : 'doubtful'
   }
+}
+
+function judgeVarying(ms: number, usualMs: number, spreadMs: number, { clock, inputTimes }: TimeLeeway) {
+  // The order of the inputs decides whose time comes last.
+  const isOtherInput = inputTimes.has(ms) && inputTimes.has(usualMs)
+  const isOfClock = mayBeDelayed(ms, usualMs, clock, spreadMs) || mayHaveJumped(ms, usualMs, clock)
+  return isOtherInput || isOfClock ? 'right' : 'wrong'
 }
 
 /** Whether all healthy runs have the same times. */
