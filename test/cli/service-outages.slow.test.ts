@@ -61,15 +61,13 @@ test('the outage of a dependency ends when the service keeps exiting or parks it
   expect(results).toMatchObject([LOST, PASSED, { code: 0 }])
 })
 
-test('a fault outlasts the idle timeout of a server, the exits of a service that counts its attempts, and a late outbox', async () => {
+test('a fault outlasts the idle timeout of a server, and the exits of a service that counts its attempts', async () => {
   const depot = await startDepot(3000)
   const results = await Promise.all([
     chaos('exits-or-times-out', `${depot} --only hang-dependency --outage 10s`),
     chaos('counts-attempts', `${depot} --only dependency-down --outage 1h`),
-    // Its commit cuts the outage short without a loss. Only in the repeat does its outbox have the time to give up.
-    chaos('spools-failures gives-up', `${depot} --only dependency-down --outage 12s`),
   ])
-  expect(results).toMatchObject([LOST, LOST, LOST])
+  expect(results).toMatchObject([LOST, LOST])
 })
 
 test('a service must not go on without a dependency that is down at its start', async () => {

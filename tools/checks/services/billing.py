@@ -12,7 +12,8 @@ version = sys.argv[1]
 servers = {'bootstrap.servers': os.environ['KAFKA_BOOTSTRAP_SERVERS']}
 # Further arguments are settings of the consumer, as NAME=VALUE.
 settings = dict(argument.split('=') for argument in sys.argv[2:])
-consumer = Consumer({**servers, 'group.id': 'billing', 'enable.auto.commit': version == 'worker', **settings})
+group = {'group.id': 'billing', 'auto.offset.reset': 'earliest'}
+consumer = Consumer({**servers, **group, 'enable.auto.commit': version == 'worker', **settings})
 producer = Producer({**servers, 'transactional.id': str(uuid.uuid4())} if version == 'transactional' else servers)
 waiting = queue.Queue()
 

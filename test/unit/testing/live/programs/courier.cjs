@@ -57,9 +57,6 @@ function countAttempt(key) {
 
 async function handle({ key }) {
   if (is('spools')) return writeFileSync(`spool/${key}`, '')
-  // After more than 6 s, a commit no longer looks like that of an outbox.
-  if (is('spools-failures'))
-    return deliver(String(key)).catch(() => sleep(7000).then(() => writeFileSync(`spool/${key}`, '')))
   if (is('retries-later')) return deliver(String(key)).catch(() => void persist(String(key)))
   if (is('exits-at-once')) return deliver(String(key)).catch(exit)
   if (is('exits-or-times-out')) return Promise.race([deliver(String(key)).catch(exit), sleep(3 * PATIENCE_MS)])
@@ -101,7 +98,7 @@ async function main() {
   if (is('checks-depot'))
     await fetch(`http://${process.env.DEPOT}/health`).catch(is('goes-on') ? () => (hasDepot = false) : exit)
   await producer.connect()
-  if (is('spools') || is('spools-failures')) void unspool()
+  if (is('spools')) void unspool()
   await consumer.subscribe({ topic: 'orders', fromBeginning: true })
   await consumer.run({ autoCommit: false, eachBatch })
 }

@@ -20,6 +20,7 @@ public class Plain {
     Map<String, Object> producing = new HashMap<>(Map.of("bootstrap.servers", System.getenv("KAFKA_BOOTSTRAP_SERVERS")));
     Map<String, Object> consuming = new HashMap<>(producing);
     consuming.put("group.id", "billing");
+    consuming.put("auto.offset.reset", "earliest");
     consuming.put("enable.auto.commit", version.equals("correct") || version.equals("worker"));
     if (isTransactional) producing.put("transactional.id", UUID.randomUUID().toString());
     var consumer = new KafkaConsumer<>(consuming, new StringDeserializer(), new StringDeserializer());

@@ -31,7 +31,7 @@ public class Spring {
     return new DefaultErrorHandler(new FixedBackOff(500, FixedBackOff.UNLIMITED_ATTEMPTS));
   }
 
-  @KafkaListener(topics = "orders", groupId = "billing")
+  @KafkaListener(topics = "orders", groupId = "billing", properties = "auto.offset.reset=earliest")
   void bill(ConsumerRecord<String, String> order) throws Exception {
     System.out.println("billing " + order.key());
     var sent = template.send("invoices", order.key(), order.value());
