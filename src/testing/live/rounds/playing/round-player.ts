@@ -19,12 +19,11 @@ import { Round } from '../strikes/round.ts'
 import { strike } from '../strikes/strike.ts'
 import type { Pace } from '../warm-up/warm-up.ts'
 import type { Audience } from './audience.ts'
+import { type Repeat, TRIES_MAX, withRepeats } from './repeats.ts'
 import type { RoundEnd } from './round-log.ts'
 
 /** A round that lasts says so at this interval. */
 const ROUND_NOTICE_MS = 60_000
-/** How often a round is played to repeat a finding that depends on timing. */
-const TRIES_MAX = 6
 const EARLIEST = 'A group without offsets must start at the earliest record (auto.offset.reset).'
 
 export class RoundPlayer {
@@ -48,27 +47,16 @@ export class RoundPlayer {
 
   readonly warn = (sentence: string): void => void this.#warnings.push(sentence)
 
-  /**
-   * An outage that was cut short without a finding is played again at its full length. Of the repeats for a finding that depends on
-   * timing, one whose fault takes no effect ends the repeats, and does not count.
-   */
-  async play(planned: PlannedRound, pace: Pace, schedule: Schedule, isTimeOver: () => boolean) {
-    const playOnce = (repeat: Partial<Pick<Round, 'earlierTries' | 'lastsFully'>>) =>
-      this.#playOnce(Object.assign(new Round(this.#service, pace, planned, strike), repeat), schedule, isTimeOver)
-    const isHurt = ({ finding, accepted = [] }: RoundEnd) => finding !== undefined || accepted.length > 0
-    const isMissed = ({ faults = [], note }: RoundEnd) => faults.length === 0 || note !== undefined
-    let last = await playOnce({})
-    if (last.isCutShort && !isHurt(last.end)) last = await playOnce({ lastsFully: true })
-    if (!dependsOnTiming(this.#service.test, planned) || isMissed(last.end)) return last
-    let tries = 1
-    for (; tries < TRIES_MAX && !isHurt(last.end); tries++) {
-      this.#audience.onProgress(`Try ${tries + 1} of ${TRIES_MAX}: ${planned.name} (${planned.cell.site})`)
-      this.#service.timeline.take()
-      const next = await playOnce({ earlierTries: tries, lastsFully: true })
-      if (isMissed(next.end) && !isHurt(next.end)) break
-      last = next
+  /** Plays the round as often as it needs. */
+  play(planned: PlannedRound, pace: Pace, schedule: Schedule, isTimeOver: () => boolean) {
+    const service = this.#service
+    const playOnce = (repeat: Repeat) =>
+      this.#playOnce(Object.assign(new Round(service, pace, planned, strike), repeat), schedule, isTimeOver)
+    const onTry = (nth: number): void => {
+      this.#audience.onProgress(`Try ${nth} of ${TRIES_MAX}: ${planned.name} (${planned.cell.site})`)
+      service.timeline.take()
     }
-    return { ...last, end: { ...last.end, tries } }
+    return withRepeats(playOnce, dependsOnTiming(service.test, planned) ? onTry : undefined)
   }
 
   async #playOnce(round: Round, schedule: Schedule, isTimeOver: () => boolean) {
