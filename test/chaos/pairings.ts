@@ -272,9 +272,7 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
     ],
   },
   'false-alarms/fetch-reads-many-partitions': {
-    patches: [
-      { file: 'sim/invariants/progress/answers-come-when-they-can.ts', replace: 'readAfterUs - readBeforeUs', by: '0' },
-    ],
+    patches: [{ file: 'sim/model/clock.ts', replace: 'this.#noteWork(machine, untilUs)', by: 'undefined' }],
   },
   'false-alarms/throttled-client-is-paused': {
     patches: [

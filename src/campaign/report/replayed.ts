@@ -1,7 +1,7 @@
 /** How a replay compares with its plan: faults that never fired, and the failure that was saved with it. */
 
 import { counted, instant } from '../../render/figures.ts'
-import { currentName } from '../../sim/plan/former-names.ts'
+import { isReportedAs } from '../../sim/plan/former-names.ts'
 import type { Plan } from '../../sim/plan/plan.ts'
 import { countsOf, unjudgedOf } from '../../sim/report/application-counts.ts'
 import { failureOf } from '../../sim/report/application-failure.ts'
@@ -20,7 +20,7 @@ const SHORT_RUN_LINE =
 /** Whether a violation is the one that the plan records. If it records none, every violation by the broker is. */
 export function isSavedViolation({ failure, broke }: Plan, violation: Violation): boolean {
   if (failure !== undefined) return breaksSamePromise([violation], failure)
-  return broke === undefined ? violation.kind !== 'simulator' : violation.invariant === currentName(broke)
+  return broke === undefined ? violation.kind !== 'simulator' : isReportedAs(broke, violation.invariant)
 }
 
 /** The kind of each fault whose trigger was never reached. */

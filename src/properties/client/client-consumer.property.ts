@@ -8,6 +8,7 @@ import {
   clientsKeepTrying,
   fetchPositions,
   polls,
+  pollsFailForACause,
   retries,
 } from '../../sim/invariants/clients/table.ts'
 import { type Command, type Step, stateful } from '../harness/stateful.ts'
@@ -139,7 +140,7 @@ export const property = stateful({
     const cluster = new Cluster(
       seed,
       context,
-      seeks ? [polls, fetchPositions, clientsKeepTrying, clientsFollowLeaders, retries] : [],
+      seeks ? [polls, pollsFailForACause, fetchPositions, clientsKeepTrying, clientsFollowLeaders, retries] : [],
     )
     const reader = new Reader(cluster, options, context)
     cluster.spawn(reader.run(pauseMs))

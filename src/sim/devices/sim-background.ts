@@ -15,9 +15,8 @@ import { finished } from '../../world/steps.ts'
 const DECLINED_ONE_IN = 8
 /** The longest time of a task is 2 to the power of a number below this, in microseconds: about 30 ms. */
 const DURATION_BITS = 16
-export const BACKGROUND_TASK_US_MAX = 1 << (DURATION_BITS - 1)
 
-export function simBackground(clock: Clock, random: Random): Background {
+export function simBackground(clock: Pick<Clock, 'setTimer'>, random: Random): Background {
   return {
     decompress(inputs, done) {
       if (drawBelow(random, DECLINED_ONE_IN) === 0) return false

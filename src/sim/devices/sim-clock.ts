@@ -103,7 +103,15 @@ export class SimClock implements Clock {
     return this.#machine.localUs(this.#loop.nowOf(this.#incarnation)) + this.#monotonicOffset
   }
 
+  /** A process sets a timer without a delay to go on with its work after other events. */
   setTimer(delayUs: number, fire: () => void): Timer {
+    return this.#schedule(delayUs, fire, delayUs === 0)
+  }
+
+  /** For the devices that compute: their timers stand for work. */
+  readonly ofWork: Pick<Clock, 'setTimer'> = { setTimer: (delayUs, fire) => this.#schedule(delayUs, fire, true) }
+
+  #schedule(delayUs: number, fire: () => void, isWork: boolean): Timer {
     assert(Number.isInteger(delayUs) && delayUs >= 0, 'a timer has a delay of whole microseconds, at least 0')
     const loop = this.#loop
     const now = loop.nowOf(this.#incarnation)
@@ -112,6 +120,7 @@ export class SimClock implements Clock {
     const afterUs = delayUs + machine.timersLateUs
     // A slow oscillator may have reached its current count slightly before `now`.
     const at = machine.driftPpm === 0 ? now + afterUs : Math.max(now, machine.virtualUs(machine.localUs(now) + afterUs))
+    if (isWork && afterUs > 0) loop.onDisturbance?.({ node: this.#incarnation.node, resource: 'busy', untilUs: at })
     return loop.scheduleAt(at, EventKind.timer, this.#incarnation, fire)
   }
 }

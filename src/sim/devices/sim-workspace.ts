@@ -13,7 +13,7 @@ import type { Steps } from '../../world/steps.ts'
 /** A call takes at most 2 to the power of a number below this, in microseconds: about 8 ms. */
 const DURATION_BITS = 14
 
-export function simWorkspace(clock: Clock, random: Random, sizes: Sizes | undefined): Workspace {
+export function simWorkspace(clock: Pick<Clock, 'setTimer'>, random: Random, sizes: Sizes | undefined): Workspace {
   function* takeTime(): Steps<void> {
     if (sizes?.stepsPerSlice === undefined) return
     yield (resume) => void clock.setTimer(drawBelow(random, 1 << drawBelow(random, DURATION_BITS)), resume)

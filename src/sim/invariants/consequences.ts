@@ -200,7 +200,7 @@ export const consequences: { readonly [Name in ApiName]: Entry } = {
   ShareGroupDescribe: description(GROUPS, 'the epochs, members and assignments of a share group'),
   DescribeShareGroupOffsets: {
     kind: 'description',
-    success: [by('S62 share groups skip nothing', 'it shows the start offsets and lags', 'RequestAnswered')],
+    success: [by('S62 share offsets are shown as stored', 'it shows the start offsets and lags', 'RequestAnswered')],
   },
 
   WriteTxnMarkers: {

@@ -11,7 +11,7 @@ export type Resource = 'process' | 'disk' | 'space' | 'network' | 'clock'
 
 export interface Disturbance {
   readonly node: number
-  /** `busy` is no fault: the disk performs an operation at its usual speed. */
+  /** `busy` is no fault: the disk performs an operation at its usual speed, or the process computes or yields. */
   readonly resource: Resource | 'busy'
   /** The other machine, for `network`. */
   readonly peer?: number

@@ -15,6 +15,14 @@ export const EVERYTHING: readonly Resource[] = [...LOCAL, 'network', 'clock']
 /** A broker looks for free space only every second or two. */
 export const SPACE_RETRY_US = 3_000_000
 
+/** How many periods of work are remembered for each machine, at least. */
+const WORK_PERIODS = 4096
+
+interface Period {
+  readonly fromUs: number
+  untilUs: number
+}
+
 /** For each resource, the end of its last disturbance. */
 class Machine implements Record<Resource, number> {
   process = 0
@@ -27,12 +35,13 @@ class Machine implements Record<Resource, number> {
   /** For each resource, the end of its last setback. */
   readonly setbacks: Record<Resource, number> = { process: 0, disk: 0, space: 0, clock: 0, network: 0 }
   /** For each resource, oldest first and without overlaps. */
-  readonly stalls = new DefaultMap<Resource, { readonly fromUs: number; untilUs: number }[]>(() => [])
-  /** By client, until when this broker may not read from it because of a quota. Nobody else is delayed by that. */
+  readonly stalls = new DefaultMap<Resource, Period[]>(() => [])
+  /** When its disk or its process has worked, in the same form. The first period stands for all that are forgotten. */
+  readonly work: Period[] = []
+  /** By client or node, until when this broker may not read from it because of a quota. Nobody else is delayed by that. */
   readonly mutedUntilUs = new Map<number, number>()
   diskFailedUs = -1
   busyUs = 0
-  busyUntilUs = 0
 }
 
 export class UndisturbedClock {
@@ -79,11 +88,7 @@ export class UndisturbedClock {
   stalledUs(node: number, sinceUs: number, needs: readonly Resource[] = LOCAL): number {
     const nowUs = this.#nowUs()
     let totalUs = 0
-    for (const need of needs) {
-      const stalls = this.#machines.of(node).stalls.get(need) ?? []
-      for (let at = stalls.length - 1; at >= 0 && stalls[at]!.untilUs > sinceUs; at--)
-        totalUs += Math.max(0, Math.min(stalls[at]!.untilUs, nowUs) - Math.max(stalls[at]!.fromUs, sinceUs))
-    }
+    for (const need of needs) totalUs += overlapUs(this.#machines.of(node).stalls.get(need) ?? [], sinceUs, nowUs)
     return totalUs
   }
 
@@ -100,19 +105,22 @@ export class UndisturbedClock {
     return this.#machines.of(node).diskFailedUs
   }
 
-  /** The total time for which a machine's disk has been busy. Operations that overlap count once. */
-  diskBusyUs(node: number): number {
-    const { busyUs, busyUntilUs } = this.#machines.of(node)
-    return busyUs - Math.max(0, busyUntilUs - this.#nowUs())
+  /** The total time for which a machine's disk or process has worked. Operations that overlap count once. */
+  busyUs(node: number): number {
+    const { busyUs, work } = this.#machines.of(node)
+    return busyUs - Math.max(0, (work.at(-1)?.untilUs ?? 0) - this.#nowUs())
+  }
+
+  /** For how long, between these times, a machine's disk, threads and event loop had nothing to do. */
+  idleUs(node: number, fromUs: number, untilUs: number): number {
+    return untilUs - fromUs - overlapUs(this.#machines.of(node).work, fromUs, untilUs)
   }
 
   apply({ node, resource, peer = node, untilUs, isLifted, isFailure, isStall }: Disturbance): void {
     const machine = this.#machines.of(node)
     if (isFailure) machine.diskFailedUs = this.#nowUs()
-    if (resource === 'busy') {
-      machine.busyUs += Math.max(0, untilUs - Math.max(machine.busyUntilUs, this.#nowUs()))
-      machine.busyUntilUs = Math.max(machine.busyUntilUs, untilUs)
-    } else if (resource === 'network') {
+    if (resource === 'busy') this.#noteWork(machine, untilUs)
+    else if (resource === 'network') {
       // Each direction has its own entry, because one may be healed without the other.
       const endUs = isLifted ? untilUs : Math.max(machine.links.get(peer) ?? 0, untilUs)
       setLink(machine, peer, endUs)
@@ -129,12 +137,29 @@ export class UndisturbedClock {
     this.#machines.of(broker).mutedUntilUs.set(client, untilUs)
   }
 
+  #noteWork(machine: Machine, untilUs: number): void {
+    const { work } = machine
+    const last = work.at(-1)
+    const nowUs = this.#nowUs()
+    machine.busyUs += Math.max(0, untilUs - Math.max(last?.untilUs ?? 0, nowUs))
+    if (last !== undefined && last.untilUs >= nowUs) last.untilUs = Math.max(last.untilUs, untilUs)
+    else if (work.push({ fromUs: nowUs, untilUs }) > 2 * WORK_PERIODS)
+      work.splice(0, WORK_PERIODS, { fromUs: 0, untilUs: work[WORK_PERIODS - 1]!.untilUs })
+  }
+
   #noteStall({ stalls }: Machine, resource: Resource, untilUs: number, isLifted: boolean): void {
     const last = stalls.of(resource).at(-1)
     const nowUs = this.#nowUs()
     if (last !== undefined && last.untilUs >= nowUs) last.untilUs = isLifted ? untilUs : Math.max(last.untilUs, untilUs)
     else if (!isLifted) stalls.of(resource).push({ fromUs: nowUs, untilUs })
   }
+}
+
+function overlapUs(periods: readonly Period[], fromUs: number, untilUs: number): number {
+  let totalUs = 0
+  for (let at = periods.length - 1; at >= 0 && periods[at]!.untilUs > fromUs; at--)
+    totalUs += Math.max(0, Math.min(periods[at]!.untilUs, untilUs) - Math.max(periods[at]!.fromUs, fromUs))
+  return totalUs
 }
 
 function setLink(machine: Machine, link: number, endUs: number): void {

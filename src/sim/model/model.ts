@@ -21,6 +21,7 @@ import {
 import { isTenant } from '../facts/tenants.ts'
 import type { SeenRequest, SeenResponse } from '../facts/wire-tap.ts'
 import { NEVER } from '../loop/event-loop.ts'
+import { Calm } from './calm.ts'
 import { Clients } from './clients/clients.ts'
 import type { UndisturbedClock } from './clock.ts'
 import type { Cluster } from './cluster.ts'
@@ -106,6 +107,7 @@ export class ModelState implements Cluster {
   readonly latencyUs: number
   readonly sizes: Sizes
   readonly clock: View<UndisturbedClock>
+  readonly calm: Calm = new Calm(this)
   readonly nodes: readonly Node[]
   /** All controllers. In a dynamic quorum, `voterSets` says which of them vote. */
   readonly voters: readonly number[]
@@ -310,6 +312,7 @@ export class ModelState implements Cluster {
         at(fact).damage.applyReady()
         at(fact).rot.applyReady()
         Object.assign(at(fact), { isServing: true, lastEnd: 'none', repairedUs: at(fact).previousEndUs })
+        at(fact).firstReadyUs = Math.min(at(fact).firstReadyUs, this.nowUs)
         clock.apply({ node: fact.node, resource: 'process', untilUs: this.nowUs, isLifted: true })
       },
       ProcessEnded: (fact) => {

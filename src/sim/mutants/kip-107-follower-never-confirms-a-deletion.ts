@@ -9,6 +9,6 @@ export const followerNeverConfirmsADeletion: Mutant = {
   source: 'KIP-107',
   fault: 'none; records of a replicated partition are deleted',
   topology: { controllers: 1, brokers: 3 },
-  invariants: ['L1 followers confirm the log start', 'S1 deletions wait for the followers', 'L2 timeouts have a cause'],
+  invariants: ['L1 followers confirm the log start', 'L2 timeouts have a cause'],
   replace: (rules) => ({ ...rules, replication: { ...rules.replication, confirmedStart: () => 0 } }),
 }

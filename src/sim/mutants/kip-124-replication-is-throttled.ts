@@ -9,6 +9,6 @@ export const replicationIsThrottled: Mutant = {
   source: 'KIP-124',
   fault: 'no fault',
   topology: secured(3),
-  invariants: ['S42 quotas are enforced'],
+  invariants: ['S42 clients are throttled for a cause'],
   replace: (rules) => ({ ...rules, quotas: { ...rules.quotas, isExempt: () => false } }),
 }

@@ -9,7 +9,7 @@ export const defaultQuotaWins: Mutant = {
   source: 'KIP-55',
   fault: 'no fault',
   topology: secured(1),
-  invariants: ['S42 quotas are enforced'],
+  invariants: ['S42 quotas are enforced', 'S42 clients are throttled for a cause'],
   replace: (rules) => ({
     ...rules,
     quotas: { ...rules.quotas, precedence: (user, clientId) => rules.quotas.precedence(user, clientId).toReversed() },

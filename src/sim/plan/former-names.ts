@@ -1,4 +1,4 @@
-/** The names of invariants that were merged into others or became assertions. Saved plans and reports may still have them. */
+/** The names of invariants that were merged, split or became assertions. Saved plans and reports may still have them. */
 
 /** For each check, the former invariants that it covers. */
 export const formerNames: Readonly<Record<string, readonly string[]>> = {
@@ -30,6 +30,29 @@ export const formerNames: Readonly<Record<string, readonly string[]>> = {
     'S31 found coordinators',
   ],
   'S51 a send reports what happened': ['S51 a flush waits for earlier sends'],
+}
+
+/** For each invariant that was split, the invariants that have taken over some of its clauses. */
+export const splitInvariants: Readonly<Record<string, readonly string[]>> = {
+  'S1 deletions wait for the followers': ['S30 deletions time out for a cause', 'L2 timeouts have a cause'],
+  'S42 connection rates are limited': ['S42 connections are closed for a cause'],
+  'S42 mutations are limited': ['S42 mutations are refused for a cause'],
+  'S42 quotas are enforced': ['S42 clients are throttled for a cause'],
+  'S52 a poll returns what was fetched': ['S52 polls fail for a cause'],
+  'S62 share groups skip nothing': [
+    'S62 share offsets are shown as stored',
+    'S68 requests for share offsets fail for a cause',
+  ],
+  'S65 a reset counts at once': ['S68 requests for share offsets fail for a cause'],
+  'S67 leaders keep the stored share state': ['S68 share leaders give up for a cause'],
+}
+
+/** Whether a violation that was saved under this name may be reported as one of `invariant` today. */
+export function isReportedAs(saved: string, invariant: string): boolean {
+  return (
+    invariant === currentName(saved) ||
+    (Object.hasOwn(splitInvariants, saved) && splitInvariants[saved]!.includes(invariant))
+  )
 }
 
 /** Returns the name under which a violation of this invariant is reported today. */

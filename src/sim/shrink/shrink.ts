@@ -12,7 +12,7 @@ import { checkedOptions } from '../../world/checked-options.ts'
 import type { FieldKinds } from '../../world/field-problem.ts'
 import type { Violation } from '../facts/violation.ts'
 import { allOperations, withHalfCount } from '../plan/all-operations.ts'
-import { currentName } from '../plan/former-names.ts'
+import { isReportedAs } from '../plan/former-names.ts'
 import type { Plan } from '../plan/plan.ts'
 import { type Family, familiesOf, faults } from './families.ts'
 import { type PlanSize, planSize } from './plan-size.ts'
@@ -50,12 +50,11 @@ export function breaksSamePromise(
   violations: readonly Violation[],
   wanted: Pick<Violation, 'kind' | 'invariant' | 'about'>,
 ): boolean {
-  const current = currentName(wanted.invariant)
-  // The successor of a former invariant has its own kind and parts.
-  if (current !== wanted.invariant) return violations.some(({ invariant }) => invariant === current)
   return violations.some(({ kind, invariant, about }) => {
+    // The successor of a former invariant has its own kind and parts.
+    if (invariant !== wanted.invariant) return isReportedAs(wanted.invariant, invariant)
     const isSamePart = wanted.about === undefined || wanted.about === about
-    return kind === wanted.kind && invariant === wanted.invariant && isSamePart
+    return kind === wanted.kind && isSamePart
   })
 }
 

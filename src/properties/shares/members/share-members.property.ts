@@ -6,7 +6,12 @@ import { apis } from '../../../protocol/apis.ts'
 import { MEMBER_EPOCH, OFFSETS_TOPIC } from '../../../protocol/constants.ts'
 import { counted } from '../../../render/figures.ts'
 import * as groups from '../../../sim/invariants/groups/table.ts'
-import { offsetRequestsEnd, partitionsGetAState, resetsCountAtOnce } from '../../../sim/invariants/queues/table.ts'
+import {
+  offsetRequestsEnd,
+  offsetRequestsFailForACause,
+  partitionsGetAState,
+  resetsCountAtOnce,
+} from '../../../sim/invariants/queues/table.ts'
 import { ensure } from '../../harness/property.ts'
 import { type Step, stateful } from '../../harness/stateful.ts'
 import { inWords, listed } from '../../harness/words.ts'
@@ -22,7 +27,13 @@ const OUTAGE_MS = 60
 const TOPICS = ['jobs', 'mail']
 const SUBSCRIPTIONS = [['jobs'], TOPICS, ['mail', 'jobs', 'mail'], ['mail']]
 
-const invariants = [...Object.values(groups), resetsCountAtOnce, partitionsGetAState, offsetRequestsEnd]
+const invariants = [
+  ...Object.values(groups),
+  resetsCountAtOnce,
+  partitionsGetAState,
+  offsetRequestsEnd,
+  offsetRequestsFailForACause,
+]
 
 export const property = stateful({
   name: 'share-members',

@@ -6,8 +6,9 @@ import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { counted } from '../../../render/figures.ts'
 import {
-  nothingIsSkipped,
   offsetRequestsEnd,
+  offsetRequestsFailForACause,
+  offsetsAreDescribed,
   statesAreCleanedUp,
   statesAreStoredAsRequested,
   statesFit,
@@ -39,7 +40,8 @@ const invariants = [
   statesAreStoredAsRequested,
   statesFit,
   statesAreCleanedUp,
-  nothingIsSkipped,
+  offsetsAreDescribed,
+  offsetRequestsFailForACause,
   offsetRequestsEnd,
 ]
 

@@ -53,12 +53,18 @@ function checkPosition(
 
 export const polls = guarantee('S52 a poll returns what was fetched', {
   statement:
-    'A poll returns the fetched records at once, in order and up to its limits, without aborted ones. It reports a truncation or a lost position, but no error that a retry can resolve.',
+    'A poll returns the fetched records at once, in order and up to its limits, without aborted ones. It reports a truncation or a lost position.',
   source: 'KIP-41, KIP-98, KIP-320',
   PollEnded(_, { client, outcome }) {
     if (outcome.kind === 'failed') return
     return outcome.records.length > 0 ? checkRecords(client, outcome.records) : checkEmpty(client)
   },
+})
+
+export const pollsFailForACause = guarantee('S52 polls fail for a cause', {
+  statement: 'A poll reports only errors that its consumer has met, and none that a retry can resolve.',
+  source: 'KIP-320',
+  PollEnded: (_, { outcome }) => outcome.kind !== 'failed' || undefined,
   PartitionFailed(_, { client, topic, partition, failure: { error } }) {
     const read = client.consumer!.assignment.get(`${topic}-${partition}`)
     const code = read?.failure?.code

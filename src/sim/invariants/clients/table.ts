@@ -1,7 +1,7 @@
 /** The invariants of this folder. Each export watches every cluster. */
 
 export { batchesFollowTheOptions, sequences } from './batches.ts'
-export { fetchPositions, polls } from './consumers.ts'
+export { fetchPositions, polls, pollsFailForACause } from './consumers.ts'
 export { heartbeats, leaderAssignments, ownership } from './members.ts'
 export { adminOutcomes, commitOutcomes, sendOutcomes, transactionOutcomes } from './outcomes.ts'
 export { fatalErrors, rejoins } from './reactions.ts'

@@ -73,7 +73,7 @@ function problemOfLoad({ clock, groups }: Model, { node, name, role, endOffset }
   const term = groups.termsAt(node.id).get(name)
   if (term === undefined) return `the groups of ${name} have no coordinator, although the node leads it`
   if (term.state !== 'loading') return false
-  const workUs = node.slackUs + endOffset * node.momentUs + clock.diskBusyUs(node.id)
+  const workUs = node.slackUs + endOffset * node.momentUs + clock.busyUs(node.id)
   return term.mustHaveExpired({ sinceUs: term.startedUs, ms: workUs / 1000 }) && `${name} is still being loaded`
 }
 

@@ -1,5 +1,4 @@
 import { batchMaxTimestamp } from '../../../protocol/record-batch.ts'
-import type { Sizes } from '../../../world/sizes.ts'
 import { bytesOf } from '../../facts/batch.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
 import { hasPolicy } from '../../model/metadata/settings.ts'
@@ -9,10 +8,6 @@ import { Waits } from './waits.ts'
 
 /** Other logs may be dirtier, and one round may advance by a few keys only. */
 const BACKOFFS = 4
-/** A round decompresses a batch twice, and may compress it again. */
-const CODEC_CALLS = 3
-/** The simulator's codecs take less than this on average. */
-const CODEC_CALL_US = 1000
 
 /** `limitUs` is the highest limit since the last round ended. A log that has kept the cleaner busy may have been removed since. */
 export const logsAreCompacted = guarantee('L7 logs are compacted', {
@@ -43,7 +38,7 @@ export const logsAreCompacted = guarantee('L7 logs are compacted', {
     const cleaned = state.cleanedTo.get(replica) ?? 0
     const offset = cleanableEnd(replica, node.disk(), cleaned)
     if (offset === undefined) return undefined
-    state.limitUs = Math.max(state.limitUs, roundUsMax(node) + slicesUsMax(node, model.sizes))
+    state.limitUs = Math.max(state.limitUs, roundUsMax(node))
     // Retention may delete each dirty segment before the cleaner looks again, so a deletion starts a new wait.
     if (!state.waits.isOverdue(model, node, `${log!.key}/${replica.startOffset}`, state.limitUs)) return undefined
     return { message: `${name} is compacted only up to ${cleaned}, but could be compacted up to ${offset}`, offset }
@@ -57,20 +52,6 @@ function roundUsMax(node: Node): number {
   const throttledUs = ((3 * bytes) / node.setting('log.cleaner.io.max.bytes.per.second')) * 1_000_000
   const yieldedUs = ((2 * bytes) / node.setting('internal.log.read.bytes')) * node.options.timersLateUs
   return BACKOFFS * node.setting('log.cleaner.backoff.ms') * 1000 + throttledUs + yieldedUs
-}
-
-/** In a plan with short slices, each visit of a batch is a step of a slice, and each call of a codec takes time and ends the slice. */
-function slicesUsMax(node: Node, { stepsPerSlice }: Sizes): number {
-  if (stepsPerSlice === undefined) return 0
-  const { timersLateUs } = node.options
-  let batches = 0
-  let compressed = 0
-  for (const replica of node.replicas.values()) {
-    if (!replica.mayBeCompacted) continue
-    batches += replica.batches.length
-    for (const { header } of replica.batches) if (header.compression !== 'none') compressed++
-  }
-  return ((2 * batches) / stepsPerSlice) * timersLateUs + CODEC_CALLS * compressed * (CODEC_CALL_US + 2 * timersLateUs)
 }
 
 /** The offset up to which the log must be cleaned now, or undefined if it need not be. */

@@ -5,7 +5,6 @@ import type { ProduceRequest } from '../../../protocol/messages/00-produce.ts'
 import type { FetchRequest } from '../../../protocol/messages/01-fetch.ts'
 import type { DeleteRecordsRequest } from '../../../protocol/messages/21-delete-records.ts'
 import type { SeenRequest } from '../../facts/wire-tap.ts'
-import { EVERYTHING } from '../../model/clock.ts'
 import type { FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
 import { checkEach, innerCheck } from '../invariant.ts'
@@ -60,14 +59,11 @@ export const requestsEnd = innerCheck('L2 local requests end', {
 /** More network hops than any request needs, including a forwarded change that waits for its replicas. */
 const HOPS = 100
 
-/** The state has the time at which each node first became ready. */
-export const timeoutsHaveACause = innerCheck<Map<number, number>>('L2 timeouts have a cause', {
+export const timeoutsHaveACause = innerCheck('L2 timeouts have a cause', {
   statement:
     'No request times out in an undisturbed cluster if it allows enough time, and no write times out before its timeout has passed.',
   source: 'Kafka protocol guide, REQUEST_TIMED_OUT',
-  initial: () => new Map(),
-  ProcessReady: (readyUs, { node }, { nowUs }) => void readyUs.set(node, readyUs.get(node) ?? nowUs),
-  Response(readyUs, { node, request, body }, model) {
+  Response(_, { node, request, body }, model) {
     const { api, atUs, clientId } = request
     if (api === apis.fetch) return
     const waitedUs = model.nowUs - atUs
@@ -86,12 +82,8 @@ export const timeoutsHaveACause = innerCheck<Map<number, number>>('L2 timeouts h
       return `${timedOut}, but allowed ${allowedUs / 1000} ms`
     if (waitedUs <= enoughUs) return true
     // A client that is paused neither finishes its request nor reads earlier responses.
-    if (model.isExcused('a delay', model.clock.allQuietSinceUs([node, request.client]) > atUs)) return true
-    const isCalm = model.nodes.every(({ id, reconnectionUs }) => {
-      const quietUs = model.clock.quietSinceUs(id, EVERYTHING)
-      return quietUs <= (readyUs.get(id) ?? -1) ? quietUs <= atUs : quietUs + reconnectionUs <= atUs
-    })
-    return model.isExcused('a delay', !isCalm) || `${timedOut}, although nothing disturbed the cluster`
+    const machines = [request.client, ...model.nodes.map(({ id }) => id)]
+    return !model.calm.hasLasted({ machines }, atUs) || `${timedOut}, although nothing disturbed the cluster`
   },
 })
 

@@ -1,6 +1,6 @@
 /**
  * Measures for how long conditions have held on a node in undisturbed time. A setback starts each wait again. Stalls do not count
- * (`model/clock.ts`), and neither does the time in which the disk works for other logs.
+ * (`model/clock.ts`), and neither does the time in which the node works.
  */
 
 import type { Resource } from '../../loop/disturbance.ts'
@@ -10,9 +10,9 @@ import type { Node } from '../../model/nodes/node.ts'
 interface Wait {
   /** Since when the condition has held. */
   readonly firstUs: number
-  /** The same, but not before the last setback, and the disk's busy time at that moment. */
+  /** The same, but not before the last setback, and the node's busy time at that moment. */
   sinceUs: number
-  diskBusyUs: number
+  busyUs: number
   tick: number
 }
 
@@ -31,16 +31,16 @@ export class Waits {
    */
   measure(model: Model, node: Node, condition: string): number {
     const { clock, nowUs } = model
-    const diskBusyUs = clock.diskBusyUs(node.id)
+    const busyUs = clock.busyUs(node.id)
     const wait = this.#waits.get(condition)
     if (wait === undefined || wait.tick < node.ticks - 1) {
-      this.#waits.set(condition, { firstUs: nowUs, sinceUs: nowUs, diskBusyUs, tick: node.ticks })
+      this.#waits.set(condition, { firstUs: nowUs, sinceUs: nowUs, busyUs, tick: node.ticks })
       return 0
     }
     wait.tick = node.ticks
-    if (wait.sinceUs < clock.setbackUs(node.id, this.#needs)) Object.assign(wait, { sinceUs: nowUs, diskBusyUs })
+    if (wait.sinceUs < clock.setbackUs(node.id, this.#needs)) Object.assign(wait, { sinceUs: nowUs, busyUs })
     const fromUs = clock.postponedUs(node.id, wait.sinceUs, this.#needs)
-    return Math.max(0, nowUs - fromUs - (diskBusyUs - wait.diskBusyUs))
+    return Math.max(0, nowUs - fromUs - (busyUs - wait.busyUs))
   }
 
   /** Like `measure`, and returns whether the condition has held for more than `allowedUs` and the node's slack. */

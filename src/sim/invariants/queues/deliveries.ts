@@ -8,7 +8,6 @@ import { acknowledgeErrorOf } from '../../model/queues/share-call.ts'
 import { deliveryStates } from '../../model/queues/share-state.ts'
 import type { Finding } from '../findings.ts'
 import { checkEach, guarantee } from '../invariant.ts'
-import { describedOffsets } from './described-offsets.ts'
 import { eachOffset, errorNames, inQueue, nameOf, ofLoaded } from './listeners.ts'
 import { unknownChangesIn } from './loading.ts'
 
@@ -104,9 +103,8 @@ export const acceptsAreFinal = guarantee('S61 an accept is final', {
 export const nothingIsSkipped = guarantee('S62 share groups skip nothing', {
   statement:
     'A share group is done with a record only if a member has accepted or rejected it, it has reached the delivery limit, it is no ' +
-    'longer in the log, or it is aborted and the group reads committed records. The start offset and the lag show what is stored.',
-  source: 'KIP-932; KIP-1226',
-  ...describedOffsets,
+    'longer in the log, or it is aborted and the group reads committed records.',
+  source: 'KIP-932',
   ShareStartMoved: ofLoaded((loaded, { startOffset }) => {
     const { dueStart, queue } = loaded
     const state = loaded.stateAt(dueStart)

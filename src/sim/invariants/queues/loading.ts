@@ -21,7 +21,7 @@ import { inQueue, ofLoaded } from './listeners.ts'
 export const leadersKeepTheStoredState = guarantee('S67 leaders keep the stored share state', {
   statement:
     'A leader loads the state that its share coordinator has returned, and writes only changes that it has made. It stores the first ' +
-    'start offset that share.auto.offset.reset gives. It drops a state, or gives up a write, only for a cause.',
+    'start offset that share.auto.offset.reset gives.',
   source: 'KIP-932; KIP-1226',
   SharePartitionLoaded(_, fact, model) {
     const queue = model.queues.queueIn(fact)
@@ -34,6 +34,11 @@ export const leadersKeepTheStoredState = guarantee('S67 leaders keep the stored 
   },
   ShareStateCallStarted: (_, { call }) =>
     call.isFromBroker && call.operation === 'write' ? inQueue(call.queue, problemOfWrite(call)) : undefined,
+})
+
+export const leadersGiveUpForACause = guarantee('S68 share leaders give up for a cause', {
+  statement: 'A leader drops the state of a share partition, or gives up a write of it, only for a cause.',
+  source: 'KIP-932',
   SharePartitionUnloaded: ofLoaded(
     ({ queue, node, replica, mayBeFenced, acknowledgements, unstored, loadedUs }, _, model) => {
       const isDeposed = replica.role !== 'leader' || queue.loadings.of(node.id).roleChangedUs === model.nowUs
@@ -46,7 +51,8 @@ export const leadersKeepTheStoredState = guarantee('S67 leaders keep the stored 
     },
   ),
   ShareAcknowledgementEnded: ofLoaded(({ queue, node, acknowledgements: [oldest] }, { member, error }, { queues }) => {
-    if (error === errorCode.NONE || oldest === undefined) return undefined
+    if (oldest === undefined) return undefined
+    if (error === errorCode.NONE) return true
     const hasCause =
       error === errorCode.COORDINATOR_NOT_AVAILABLE &&
       queues.coordinators.reachableSinceUs(node.id, queue) > oldest.startedUs

@@ -15,7 +15,7 @@ import { describeState, isLive } from '../../model/queues/share-state.ts'
 import type { StateCall } from '../../model/queues/state-term.ts'
 import { differenceOf, type Finding, findProblem } from '../findings.ts'
 import { inGroup, nameOf } from '../groups/listeners.ts'
-import { guarantee } from '../invariant.ts'
+import { guarantee, type Outcome } from '../invariant.ts'
 import { inQueue } from './listeners.ts'
 import { outcomeOfWrite, replacesState } from './states.ts'
 
@@ -42,12 +42,17 @@ export const resetsCountAtOnce = guarantee('S65 a reset counts at once', {
   },
   GroupWritten: (_, fact, model) =>
     fact.before.share === fact.after.share ? undefined : inGroup(fact, problemOfRecord(fact, model)),
-  GroupCallAnswered(_, { call }, model) {
-    if (call.waitsFor !== 'states') return undefined
-    const problem = problemOfReset(call, model)
-    return !problem || { message: `after ${nameOf(call)}, ${problem}`, partition: call.term!.replica.name }
-  },
+  GroupCallAnswered: ofResets(problemOfReset),
 })
+
+/** Makes a listener for the responses to the requests that set or delete states. */
+export function ofResets(check: (call: AnsweredCall, model: Model) => Finding) {
+  return (_: unknown, { call }: FactOf<'GroupCallAnswered'>, model: Model): Outcome => {
+    if (call.waitsFor !== 'states') return undefined
+    const problem = check(call, model)
+    return !problem || { message: `after ${nameOf(call)}, ${problem}`, partition: call.term!.replica.name }
+  }
+}
 
 function problemOfInitialization({ queue, asked, before, after }: StateCall, model: Model): Finding {
   const { log, endOffset = 0, startOffsets } = queue.intents.get(asked.stateEpoch) ?? {}
@@ -141,20 +146,8 @@ function wasInitialized(
 
 function problemOfReset(call: AnsweredCall, model: Model): Finding {
   const versions = versionsMetBy(call).map(({ share }) => share)
-  if (call.api === 'DeleteGroups') {
-    if (call.error === errorCode.NONE) return !versions.includes(undefined) && 'the group still exists'
-    const hasFailed =
-      call.term!.state === 'over' ||
-      call.term!.commitFailuresOf(call).length > 0 ||
-      (call.term!.failedUs ?? -1) >= call.waitsSinceUs
-    if (hasFailed || !stateErrors.includes(call.error) || call.possibleErrors.includes(call.error)) return false
-    return (
-      !call.catalog.topics.some(
-        (topic) => versions.some((one) => one?.mayHaveStateOf(topic.id)) && mayHaveFailed(call, topic, model),
-      ) && `the error is ${errorName(call.error)} without a cause`
-    )
-  }
   if (call.error !== errorCode.NONE) return false
+  if (call.api === 'DeleteGroups') return !versions.includes(undefined) && 'the group still exists'
   if (call.api === 'AlterShareGroupOffsets') return problemOfAlteration(call, versions, model)
   return call.api === 'DeleteShareGroupOffsets' && problemOfDeletion(call, versions, model)
 }
@@ -174,9 +167,8 @@ function problemOfAlteration(call: AnsweredCall<'AlterShareGroupOffsets'>, versi
       findProblem(partitions, ({ partitionIndex: index, errorCode: error }) => {
         const topic = catalog.topicNamed(topicName)
         const key = topic?.keys[index]
-        const wrong = `${topicName}-${index} has ${errorName(error)} without a cause`
-        if (key === undefined) return error !== errorCode.UNKNOWN_TOPIC_OR_PARTITION && wrong
-        if (error !== errorCode.NONE) return !mayHaveFailed(call, topic!, model) && wrong
+        if (error !== errorCode.NONE) return undefined
+        if (key === undefined) return `${topicName}-${index} has no error, although it does not exist`
         const [startOffset] = startOffsetsAsked({ resets: new Set([call]) }, key)
         if (!hasNewState(call, versions, model.queues.queueAt(call.groupId, key), startOffset!))
           return `${topicName}-${index} has no new state with the start offset ${startOffset}`
@@ -195,14 +187,10 @@ function problemOfDeletion(call: AnsweredCall<'DeleteShareGroupOffsets'>, versio
     differenceOf(body.topics, response.responses, 'responses') ||
     findProblem(response.responses, ({ topicName, topicId, errorCode: error }) => {
       const topic = catalog.topicNamed(topicName)
-      const wrong = `${topicName} has ${errorName(error)} without a cause`
-      if (topic === undefined) return error !== errorCode.UNKNOWN_TOPIC_OR_PARTITION && wrong
+      if (error !== errorCode.NONE) return undefined
+      if (topic === undefined) return `${topicName} has no error, although it does not exist`
       if (!model.metadata.topics.has(topic.id)) return undefined
       const hasNone = versions.some((one) => !one?.mayHaveStateOf(topic.id))
-      if (error !== errorCode.NONE)
-        return (
-          !(error === errorCode.UNKNOWN_TOPIC_OR_PARTITION && hasNone) && !mayHaveFailed(call, topic, model) && wrong
-        )
       if (topicId !== topic.id || !hasNone) return `${topicName} has another id, or the group still lists it`
       return findProblem(topic.keys, (key) => {
         const queue = model.queues.queueAt(call.groupId, key)
@@ -218,6 +206,42 @@ function problemOfDeletion(call: AnsweredCall<'DeleteShareGroupOffsets'>, versio
 function hasNewState({ waitsSinceUs }: AnsweredCall, versions: Versions, queue: Queue, startOffset: number): boolean {
   const oldEpoch = versions.includes(undefined) ? -1 : versions[0]!.epoch
   return wasInitialized(queue, waitsSinceUs, (start, stateEpoch) => start === startOffset && stateEpoch > oldEpoch)
+}
+
+/** Describes an error in the response to such a request that has no cause. */
+export function problemOfErrors(call: AnsweredCall, model: Model): Finding {
+  const { catalog, term } = call
+  const versions = versionsMetBy(call).map(({ share }) => share)
+  const needless = (what: string, error: number) => `${what} has ${errorName(error)} without a cause`
+  if (call.api === 'DeleteGroups') {
+    const hasFailed =
+      term!.state === 'over' || term!.commitFailuresOf(call).length > 0 || (term!.failedUs ?? -1) >= call.waitsSinceUs
+    if (hasFailed || !stateErrors.includes(call.error) || call.possibleErrors.includes(call.error)) return false
+    const topics = catalog.topics.filter(({ id }) => versions.some((one) => one?.mayHaveStateOf(id)))
+    return !topics.some((topic) => mayHaveFailed(call, topic, model)) && needless('the group', call.error)
+  }
+  if (call.error !== errorCode.NONE) return false
+  const lacksCause = (topic: CatalogTopic | undefined, error: number): boolean =>
+    error !== errorCode.NONE &&
+    (topic === undefined ? error !== errorCode.UNKNOWN_TOPIC_OR_PARTITION : !mayHaveFailed(call, topic, model))
+  if (call.api === 'AlterShareGroupOffsets')
+    return findProblem(call.response.responses, ({ topicName, partitions }) =>
+      findProblem(partitions, ({ partitionIndex: index, errorCode: error }) => {
+        const topic = catalog.topicNamed(topicName)
+        return (
+          lacksCause(topic?.keys[index] === undefined ? undefined : topic, error) &&
+          needless(`${topicName}-${index}`, error)
+        )
+      }),
+    )
+  if (call.api !== 'DeleteShareGroupOffsets') return false
+  return findProblem(call.response.responses, ({ topicName, errorCode: error }) => {
+    const topic = catalog.topicNamed(topicName)
+    if (topic !== undefined && !model.metadata.topics.has(topic.id)) return undefined
+    const hasNone = topic !== undefined && versions.some((one) => !one?.mayHaveStateOf(topic.id))
+    const isUnknown = hasNone && error === errorCode.UNKNOWN_TOPIC_OR_PARTITION
+    return !isUnknown && lacksCause(topic, error) && needless(topicName, error)
+  })
 }
 
 /** A coordinator takes a higher epoch after the first refusal of a state, and tries once more. */

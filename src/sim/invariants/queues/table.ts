@@ -8,8 +8,9 @@ export {
   nothingIsSkipped,
   progressCoversNoLaterRecords,
 } from './deliveries.ts'
+export { offsetRequestsFailForACause, offsetsAreDescribed } from './described-offsets.ts'
 export { fetchesAcquireWhatIsNext } from './fetches.ts'
-export { leadersKeepTheStoredState } from './loading.ts'
+export { leadersGiveUpForACause, leadersKeepTheStoredState } from './loading.ts'
 export { locksEnd, shareFetchesEndInTime } from './progress.ts'
 export { resetsCountAtOnce } from './resets.ts'
 export { shareErrorsHaveACause } from './sessions.ts'

@@ -58,7 +58,7 @@ export const noNeedlessFailover = innerCheck('L3 no failover without a disturban
     if (!model.voterSets.at(before.leaderId).ids.includes(before.leaderId)) return true
     if (Math.min(timeoutUs, requestUs) < FETCH_WAIT_US + roundTripsUs(model)) return undefined
     const what = role === 'resigned' ? 'resigns' : `gives up on its leader, node ${before.leaderId},`
-    if (model.isExcused('a failover', !isCalmFor(model, id, 3 * timeoutUs + requestUs))) return true
+    if (!isCalmFor(model, id, 3 * timeoutUs + requestUs)) return true
     return `node ${id} ${what} in epoch ${before.epoch}, although nothing has been disturbed`
   },
   ControllerDecided: (_, { node, term, before, after }, model) => {
@@ -72,8 +72,7 @@ export const noNeedlessFailover = innerCheck('L3 no failover without a disturban
       return undefined
     const attemptUs = term.node.setting('internal.controller.attempt.timeout.ms') * 1000
     const calmUs = 2 * term.sessionUs + attemptUs + (model.nowUs - expiredUs)
-    const isNeedless = term.node.hasWaited(term.startedUs, calmUs) && isCalmFor(model, id, calmUs)
-    if (model.isExcused('a failover', !isNeedless)) return true
+    if (!term.node.hasWaited(term.startedUs, calmUs) || !isCalmFor(model, id, calmUs)) return true
     return `controller ${node} fences broker ${id} for its silence, although nothing has been disturbed`
   },
 })
@@ -83,9 +82,10 @@ function roundTripsUs({ nodes, latencyUs }: Model): number {
   return 40 * latencyUs + Math.max(...nodes.map(({ momentUs, options }) => momentUs + 20 * options.syncUs))
 }
 
-function isCalmFor({ nodes, voters }: Model, concerned: number, durationUs: number): boolean {
-  const parties = nodes.filter(({ id }) => id === concerned || voters.includes(id))
-  return parties.every((node) => node.isServing && node.hasWaited(node.quietSinceUs([...LOCAL, 'network']), durationUs))
+/** The duration includes the timeouts. A clock that is set must cause no failover. */
+function isCalmFor({ calm, voters, nowUs }: Model, concerned: number, durationUs: number): boolean {
+  const machines = [...new Set([concerned, ...voters])]
+  return calm.hasLasted({ machines, needs: [...LOCAL, 'network'], recoveryUs: 0 }, nowUs - durationUs)
 }
 
 /** The state holds when the node last changed its role or its voters, and when each replica last fetched from it. */

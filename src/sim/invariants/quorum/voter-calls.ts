@@ -224,7 +224,9 @@ function mayHaveToWait(call: Call, model: Model): boolean {
   if (call.kind === 'removal' || model.eventNumber === arrivedEvent) return false
   // A copy of the call may have stored the address meanwhile.
   if (voterToProbe(call, model) === undefined && model.voterSets.at(node, call.arrivedEnd) === last) return false
-  return !wasProbed || model.clock.allQuietSinceUs([node, call.body.voterId], LOCAL) >= arrivedUs
+  return (
+    !wasProbed || model.calm.sinceUs({ machines: [node, call.body.voterId], needs: LOCAL, recoveryUs: 0 }) >= arrivedUs
+  )
 }
 
 function leaderProblem(

@@ -1,17 +1,15 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import type { DeleteRecordsRequest } from '../../../protocol/messages/21-delete-records.ts'
-import { EVERYTHING } from '../../model/clock.ts'
 import type { FactOf } from '../../model/facts.ts'
 import { without } from '../../model/metadata/node-lists.ts'
 import type { Model } from '../../model/model.ts'
 import type { Leadership } from '../../model/partitions/facts.ts'
 import { type Outcome, protocolRule } from '../invariant.ts'
-import { roundUs } from './fetchers.ts'
 import { byReplica } from './followers.ts'
 
 export const deletionsWaitForFollowers = protocolRule('S1 deletions wait for the followers', {
   statement:
-    'DeleteRecords reports a low watermark only after every unfenced follower has confirmed that its log starts there. It does not time out after that, nor if undisturbed followers have had time for it.',
+    'DeleteRecords reports a low watermark only after every unfenced follower has confirmed that its log starts there.',
   source: 'KIP-107',
   FollowerFetched(_, { replica, follower, previousStartOffset: counted }, { leaderships }) {
     const leadership = leaderships.of(replica)
@@ -20,10 +18,8 @@ export const deletionsWaitForFollowers = protocolRule('S1 deletions wait for the
     const what = `took ${replica.name} to start at ${counted} on node ${follower}, which had confirmed ${confirmed}`
     return byReplica(replica, what, confirmed)
   },
-  RecordsDeleted: (_, fact, model) => {
-    const { replica, request, errorCode: code, lowWatermark } = fact
+  RecordsDeleted: (_, { replica, request, errorCode: code, lowWatermark }, model) => {
     const leadership = model.leaderships.of(replica)
-    if (code === errorCode.REQUEST_TIMED_OUT) return leadership && checkTimeout(model, leadership, fact)
     if (code !== errorCode.NONE || leadership === undefined || leadership.adoptedUs >= request.atUs) return undefined
     // The response may have been decided in any of the images that the leader has had in this partition epoch.
     const images = model.metadataHistory.since(leadership.adoptedImageEnd)
@@ -41,6 +37,17 @@ export const deletionsWaitForFollowers = protocolRule('S1 deletions wait for the
   },
 })
 
+/** `L2 timeouts have a cause` checks that the followers confirm in time. */
+export const deletionsTimeOutForACause = protocolRule('S30 deletions time out for a cause', {
+  statement: 'DeleteRecords does not time out after every follower has confirmed that its log starts there.',
+  source: 'KIP-107',
+  RecordsDeleted(_, fact, model) {
+    if (fact.errorCode !== errorCode.REQUEST_TIMED_OUT) return true
+    const leadership = model.leaderships.of(fact.replica)
+    return leadership && checkTimeout(model, leadership, fact)
+  },
+})
+
 /** As in Kafka, the fencing of a follower does not wake the request, so all of them must have confirmed. */
 function checkTimeout(model: Model, leadership: Leadership, fact: FactOf<'RecordsDeleted'>): Outcome {
   const { replica, request, requestedOffset, lowWatermark } = fact
@@ -50,36 +57,10 @@ function checkTimeout(model: Model, leadership: Leadership, fact: FactOf<'Record
   const followers = without(known?.replicas ?? [], [node.id])
   const fetches = followers.map((id) => leadership.fetches.get(id))
   if (!node.isServing || followers.length === 0) return undefined
-  const silent = followers.filter((_, at) => (fetches[at]?.logStartOffset ?? -1) < offset)
-  if (silent.length > 0) return checkSilence(model, fact, silent, offset)
+  if (fetches.some((fetch) => (fetch?.logStartOffset ?? -1) < offset)) return true
   // The response may have waited behind others, so confirmations after the earliest timeout count only if it reports them.
   const timeoutUs = request.atUs + (request.body as DeleteRecordsRequest).timeoutMs * 990 - node.momentUs
   const isInTime = leadership.adoptedUs < request.atUs && fetches.every((fetch) => fetch!.startSinceUs < timeoutUs)
-  if (model.isExcused('a DeleteRecords timeout', !isInTime && lowWatermark < offset)) return true
+  if (!isInTime && lowWatermark < offset) return true
   return byReplica(replica, `lets a deletion time out, although all replicas of ${name} start at ${offset}`, offset)
-}
-
-/**
- * As in Kafka, a deletion does not wake the fetches of the followers, so a shorter timeout than their wait expires in a healthy cluster.
- * `L1 followers confirm the log start` checks that they confirm it afterwards.
- */
-function checkSilence(
-  model: Model,
-  { replica, request }: FactOf<'RecordsDeleted'>,
-  silent: readonly number[],
-  offset: number,
-): Outcome {
-  const { node, name } = replica
-  const isShort = !node.hasWaited(request.atUs, roundUs(model, node) + node.slackUs + 50 * model.latencyUs)
-  // A follower learns of its leader from the controllers, and may wait for a dead connection long after a disturbance.
-  const isDisturbed = [node.id, ...silent, ...model.voters].some((id) => {
-    const quietUs = model.clock.quietSinceUs(id, EVERYTHING)
-    return quietUs > 0 && quietUs + model.node(id).reconnectionUs > request.atUs
-  })
-  if (model.isExcused('a DeleteRecords timeout', isShort || isDisturbed)) return true
-  return byReplica(
-    replica,
-    `lets a deletion in ${name} time out, because the undisturbed node ${silent[0]} has not confirmed ${offset}`,
-    offset,
-  )
 }

@@ -69,7 +69,7 @@ function lackOf(follower: Replica, leader: Replica): string | undefined {
 }
 
 /** The longest time from one fetch of an undisturbed follower to its next, without the slack of either node. */
-export function roundUs({ latencyUs }: Model, node: Node): number {
+function roundUs({ latencyUs }: Model, node: Node): number {
   return (node.setting('replica.fetch.wait.max.ms') + node.setting('replica.fetch.backoff.ms')) * 1000 + 50 * latencyUs
 }
 

@@ -1,6 +1,6 @@
 /** The invariants of this folder. Each export watches every cluster. */
 
-export { deletionsWaitForFollowers } from './deletions-wait.ts'
+export { deletionsTimeOutForACause, deletionsWaitForFollowers } from './deletions-wait.ts'
 export { followersConfirmTheStart, followersKeepUp, noNeedlessTruncation } from './fetchers.ts'
 export { highWatermark, highWatermarksAreKept } from './high-watermark.ts'
 export { laggingFollowers, leadersProposeTheRightIsr } from './isr-proposals.ts'

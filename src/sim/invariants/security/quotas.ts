@@ -3,6 +3,7 @@ import { REPLICA_ID } from '../../../protocol/constants.ts'
 import type { ProduceRequest } from '../../../protocol/messages/00-produce.ts'
 import type { FetchRequest, FetchResponse } from '../../../protocol/messages/01-fetch.ts'
 import { isTenant } from '../../facts/tenants.ts'
+import { LOCAL } from '../../model/clock.ts'
 import type { FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
 import type { Node } from '../../model/nodes/node.ts'
@@ -35,29 +36,34 @@ interface State {
 
 export const quotasAreEnforced = guarantee<State>('S42 quotas are enforced', {
   statement:
-    'A client that exceeds its quota gets a throttle time, and is not served until that is over or the quotas change. Nobody else is throttled.',
+    'A client that exceeds its quota gets a throttle time, and is not served until that is over or the quotas change.',
   source: 'KIP-13; KIP-55; KIP-124; KIP-219',
   scope: 'node',
   initial: () => ({ uses: new Map(), throttled: new Map() }),
   ProcessEnded: ({ uses }) => uses.clear(),
   Served(state, fact, model) {
     const { throttleTimeMs: throttleMs = 0 } = fact.body as { readonly throttleTimeMs?: number }
-    const isMuted = throttleMs > 0 && isLimited(fact, fact.states)
-    // A broker that lacks the controller's quota only passes its throttle time on.
-    if (
-      throttleMs > 0 &&
-      !isMuted &&
-      !(fact.request.api === apis.createTopics && isLimited(fact, fact.statesOfControllers()))
-    ) {
-      const message = `the ${fact.request.api.name} request of ${fact.request.clientId} was throttled, but no quota limits it`
-      return { about: 'cause', message }
-    }
     if (!isTenant(fact.request.clientId)) return undefined
+    const isMuted = throttleMs > 0 && isLimited(fact, fact.states)
     const checks = amountsOf(fact).map(([key, amount]) => checkUse(state, fact, model, { key, amount, throttleMs }))
     return checkEach(
       [checkMuting(state, fact, model.node(fact.node), isMuted ? throttleMs : 0), ...checks],
       (outcome) => outcome,
     )
+  },
+})
+
+export const throttlesHaveACause = guarantee('S42 clients are throttled for a cause', {
+  statement: 'A response has a throttle time only if a quota limits its request.',
+  source: 'KIP-13; KIP-124; KIP-599',
+  scope: 'node',
+  Served(_, fact) {
+    const { api, clientId } = fact.request
+    if (!(fact.body as { readonly throttleTimeMs?: number }).throttleTimeMs) return true
+    // A broker that lacks the controller's quota only passes its throttle time on.
+    if (isLimited(fact, fact.states) || (api === apis.createTopics && isLimited(fact, fact.statesOfControllers())))
+      return true
+    return { about: 'cause', message: `the ${api.name} request of ${clientId} was throttled, but no quota limits it` }
   },
 })
 
@@ -74,9 +80,8 @@ export const mutingEnds = guarantee<Map<string | null, number>>('L9 muting ends'
   },
   TenantWaited(machines, { node: id, tenant, sinceUs, throttleMs, overdueMs }, model) {
     const node = model.node(id)
-    const parties = [id, machines.get(tenant) ?? id]
-    if (model.clock.allQuietSinceUs(parties) > sinceUs || !node.isServing) return undefined
     if (overdueMs * 1000 <= PROMPT_US + node.momentUs + HOPS * model.latencyUs) return undefined
+    if (!model.calm.hasLasted({ machines: [id, machines.get(tenant) ?? id], needs: LOCAL }, sinceUs)) return undefined
     if (throttleMs === 0)
       return `${node.name} has not served ${tenant} for ${overdueMs} ms, although it is not throttled`
     return `${node.name} throttled ${tenant} for ${throttleMs} ms, but has not served it ${overdueMs} ms after that`

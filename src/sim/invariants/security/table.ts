@@ -6,6 +6,11 @@ export { metricsFollowSubscriptions } from './client-metrics.ts'
 export { describedSecurity } from './descriptions.ts'
 export { aclsAreLoadedFirst } from './loading.ts'
 export { denialsAreExplained, ineffectiveAclsAreNamed } from './log-lines.ts'
-export { mutingEnds, quotasAreEnforced } from './quotas.ts'
-export { connectionsAreLimited, mutationsAreLimited } from './rates.ts'
+export { mutingEnds, quotasAreEnforced, throttlesHaveACause } from './quotas.ts'
+export {
+  connectionsAreClosedForACause,
+  connectionsAreLimited,
+  mutationsAreLimited,
+  mutationsAreRefusedForACause,
+} from './rates.ts'
 export { onlyRequestsChangeSecurity, securityChangesTakeEffect } from './security-changes.ts'

@@ -113,7 +113,7 @@ function completionOf(model: Model, term: Term): Duty | undefined {
   const brokenUs = Math.max(cutUs, ...involved.map((one) => (one.lastLossUs > 0 ? one.quietSinceUs(['process']) : 0)))
   if (brokenUs > 0 && brokenUs + term.node.reconnectionUs > model.nowUs && involved.length > 1) return undefined
   const slackUs = Math.max(...involved.map((node) => node.slackUs))
-  const epoch = `${disturbedUs}/${latest.endOffset}/${involved.map(({ id }) => Math.floor(model.clock.diskBusyUs(id) / slackUs))}`
+  const epoch = `${disturbedUs}/${latest.endOffset}/${involved.map(({ id }) => Math.floor(model.clock.busyUs(id) / slackUs))}`
   const boundUs = 2 * slackUs + (HOPS + HOPS_PER_PARTITION * logs.length) * model.latencyUs
   const excuse = model.damageTo(() => true)?.overUs === Infinity ? 'unfinished operations' : undefined
   return { what: 'all partitions were available', boundUs, epoch, excuse }

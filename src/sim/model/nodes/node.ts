@@ -16,10 +16,7 @@ import { Damage } from './damage.ts'
 import { type Period, ReplicaState } from './replica.ts'
 import { Rot } from './rot.ts'
 
-type Needs = Pick<
-  Basis,
-  'nowUs' | 'clock' | 'isCluster' | 'voters' | 'metadataHistory' | 'settings' | 'topicNames' | 'isExcused'
->
+type Needs = Pick<Basis, 'nowUs' | 'clock' | 'isCluster' | 'voters' | 'metadataHistory' | 'settings' | 'isExcused'>
 
 export interface NodeOptions {
   readonly id: number
@@ -72,6 +69,8 @@ export class NodeState {
   ticks = 0
   /** The broker is ready and not stopping. */
   isServing = false
+  /** When it became ready for the first time. */
+  firstReadyUs = Infinity
   /** The worst way in which a process has ended since the broker was last ready. */
   lastEnd: ProcessEnd | 'none' = 'none'
   /** The time of the power loss or failed sync, if `lastEnd` is one. */
@@ -162,13 +161,6 @@ export class NodeState {
 
   disk(): DiskView {
     return this.#disk
-  }
-
-  /** Whether the image has lost the topic of a replica that is still in use. A broker follows its image in slices. */
-  isAboutToRemove(topicId: Uuid, index: number): boolean {
-    const { topicNames, metadataHistory } = this.#model
-    const replica = this.replicas.get(`${topicNames.get(topicId)}-${index}`)
-    return replica?.topicId === topicId && !metadataHistory.at(this.imageEnd).topics.has(topicId)
   }
 
   /** See `UndisturbedClock.quietSinceUs`. */

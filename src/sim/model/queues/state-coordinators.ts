@@ -5,7 +5,7 @@ import { SHARE_STATE_TOPIC } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import type { AtNode } from '../../facts/facts.ts'
-import { EVERYTHING } from '../clock.ts'
+import type { Calm } from '../calm.ts'
 import type { Cluster } from '../cluster.ts'
 import { DefaultMap } from '../default-map.ts'
 import { codesOf } from '../error-codes.ts'
@@ -18,7 +18,7 @@ import { errorsOf, type ShareState, type StateFields, stateAfter, withStateRecor
 import { isShareStatePartition, stateRecordsIn, statesIn } from './state-log.ts'
 import { type StateCall, StateTerm } from './state-term.ts'
 
-export type Needs = Cluster & { readonly latencyUs: number }
+export type Needs = Cluster & { readonly latencyUs: number; readonly calm: Calm }
 
 type Listed<Partition> = readonly { readonly topicId: Uuid; readonly partitions: readonly Partition[] }[]
 
@@ -51,8 +51,6 @@ export class StateCoordinators {
   #latestWallMs = 0
   /** By node, for how long its disk had been reading at each tick. */
   readonly #readUs = new DefaultMap<number, { readonly atUs: number; readonly readUs: number }[]>(() => [])
-  /** When each node became ready for the first time. */
-  readonly #readyUs = new Map<number, number>()
 
   constructor(model: Needs, bus: FactBus, queueOf: (key: SharePartitionKey) => Queue) {
     this.#model = model
@@ -67,7 +65,6 @@ export class StateCoordinators {
     bus.addPart({
       ProcessEnded: end,
       BrokerStarting: end,
-      ProcessReady: ({ node }) => this.#readyUs.set(node, this.#readyUs.get(node) ?? model.nowUs),
       CoordinatorLoading: ({ node, partition }) => {
         if (isShareStatePartition(partition))
           this.#terms.of(node).set(partition, new StateTerm(model.node(node).replicas.get(partition)!))
@@ -146,22 +143,22 @@ export class StateCoordinators {
    * the future if they need not now.
    */
   reachableSinceUs(node: number, queue: Queue, firstUs = queue.createdUs): number {
-    const { nodes, clock, nowUs } = this.#model
+    const { nodes, calm, nowUs } = this.#model
     const term = this.termOf(queue)
-    if (term === undefined || !term.node.isServing) return Infinity
+    if (term === undefined) return Infinity
     const timeoutUs = this.#timeoutUs(node)
     const mayTimeOut =
       HOPS * this.#model.latencyUs > timeoutUs || this.callsAt(term.node.id).some((call) => this.#isSlow(call))
     if (mayTimeOut && (term.node.id !== node || !term.isCommitted(term.replica.endOffset))) return Infinity
     const needsOthers = term.node.id !== node || term.replica.log?.partition?.replicas.length !== 1
-    const all = nodes.map(({ id }) => id)
-    const quietUs = needsOthers ? clock.allQuietSinceUs(all, EVERYTHING) : term.node.quietSinceUs()
-    const wasDisturbed = quietUs > Math.max(...this.#readyUs.values()) || term.replica.leaderEpoch > 0
     const isAlone = nodes.filter(({ options }) => options.roles.includes('broker')).length === 1
-    const changedUs = Math.max(quietUs, term.replica.leaderEpochSinceUs)
+    const calmUs = calm.sinceUs({
+      machines: (needsOthers ? nodes : [term.node]).map(({ id }) => id),
+      leaders: [term.replica],
+      recoveryUs: isAlone ? 0 : timeoutUs + BACKOFF_US,
+    })
     const knownUs = this.#model.node(node).imageEnd < term.node.recentImageEnd ? nowUs : 0
-    const lostUs = wasDisturbed && !isAlone ? timeoutUs + BACKOFF_US : 0
-    const sinceUs = Math.max(changedUs + lostUs, term.loadedUs, term.troubledUs, knownUs)
+    const sinceUs = Math.max(calmUs, term.loadedUs, term.troubledUs, knownUs)
     // The pause before a retry doubles, so it is hardly longer than the call has taken so far.
     return sinceUs + (sinceUs < firstUs ? 0 : Math.min(BACKOFF_US, sinceUs - firstUs + FIRST_BACKOFF_US))
   }

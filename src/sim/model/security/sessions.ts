@@ -88,7 +88,9 @@ export class Sessions {
         statesOfControllers,
         imageEnd: sent.own,
       })
-      if (isFromClient && session !== undefined) this.#noteMuting(request, session, states)
+      // Most requests of nodes are exempt, so only a throttle time shows that such a connection is muted.
+      const { throttleTimeMs = 0 } = body as { readonly throttleTimeMs?: number }
+      if (session !== undefined && (isFromClient || throttleTimeMs > 0)) this.#noteMuting(request, session, states)
     }
   }
 
@@ -112,7 +114,7 @@ export class Sessions {
     connection.session = { user, expiredUs: node.surelyWaitedUs(lifetimeMs * 1000) }
   }
 
-  /** A connection that may be muted delays its next request, as a slow network would. */
+  /** A connection that a committed quota may have muted delays its next request, as a slow network would. */
   #noteMuting({ server, client, clientId }: SeenRequest, { user }: Session, states: readonly SecurityState[]): void {
     const isLimited = (state: SecurityState) =>
       (quotaOf(state, 'request_percentage', user, clientId ?? '')?.value ?? 100) < 100

@@ -86,6 +86,15 @@ describe('the clock of a process', () => {
     }
   })
 
+  test('reports a late timer without a delay as work, and no other timer', () => {
+    const machines = createSimulatedMachines({ seed: 1 })
+    const { clock } = machines.addNode({ id: 1, hostName: 'one', clock: { timersLateUs: 1000 } }).startProcess()
+    const reports: unknown[] = []
+    machines.loop.onDisturbance = (report) => void reports.push(report)
+    for (const delay of [0, 1, 5000]) clock.setTimer(delay, () => undefined)
+    expect(reports).toEqual([{ node: 1, resource: 'busy', untilUs: 1000 }])
+  })
+
   test('fires timers of equal deadline in the order in which they were set, and not those that were cancelled', () => {
     const { machines, clock } = world(31)
     const fired: string[] = []

@@ -46,3 +46,11 @@ test('a muted connection delays only the waits of its own client', () => {
   clock.applyMuting(1, CLIENT, 5000)
   expect([clock.allQuietSinceUs([1, CLIENT]), clock.quietSinceUs(1, ['network'])]).toEqual([5000, 0])
 })
+
+test('work that overlaps counts once, and what is too old to remember counts as work', () => {
+  const cluster = new ObservedCluster({ invariants: [] })
+  const { clock } = cluster
+  for (; cluster.nowUs < 100_000; cluster.nowUs += 10)
+    for (const forUs of [2, 4]) clock.apply({ node: 1, resource: 'busy', untilUs: cluster.nowUs + forUs })
+  expect([clock.idleUs(1, 99_002, 99_100), clock.idleUs(1, 0, 100)]).toEqual([60, 0])
+})

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { realSimulator } from '../../../../src/campaign/real-simulator.ts'
 import { isSavedViolation } from '../../../../src/campaign/report/replayed.ts'
-import { currentName, formerNames } from '../../../../src/sim/plan/former-names.ts'
+import { currentName, formerNames, splitInvariants } from '../../../../src/sim/plan/former-names.ts'
 import { checkedInvariants } from '../../../../src/sim/report/invariant-catalog.ts'
 import { categoryOf } from '../../../../src/sim/run/category-of.ts'
 
@@ -35,6 +35,17 @@ test('a plan that names a released invariant recognises a violation of its succe
     expect(isSavedViolation({ ...plan, failure: { ...violation, invariant: name } }, violation)).toBe(true)
     expect(isSavedViolation({ ...plan, failure: undefined, broke: name }, violation)).toBe(true)
   }
+})
+
+test('a plan that names an invariant recognises a violation of a clause that was split from it', () => {
+  for (const [name, parts] of Object.entries(splitInvariants))
+    for (const invariant of parts) {
+      expect(names).toEqual(expect.arrayContaining([name, invariant]))
+      const violation = { kind: 'safety', invariant, message: '', atUs: 0, event: 0 } as const
+      expect(isSavedViolation({ ...plan, failure: { ...violation, invariant: name } }, violation)).toBe(true)
+      expect(isSavedViolation({ ...plan, failure: undefined, broke: name }, violation)).toBe(true)
+      expect(isSavedViolation({ ...plan, failure: violation }, { ...violation, invariant: name })).toBe(false)
+    }
 })
 
 test('a plan with guaranteesOnly is judged by guarantees alone', async () => {

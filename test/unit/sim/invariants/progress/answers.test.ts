@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest'
 import { apis } from '../../../../../src/protocol/apis.ts'
+import { errorCode } from '../../../../../src/protocol/errors.ts'
 import { ZERO_UUID } from '../../../../../src/protocol/uuid.ts'
 import { batch, orders } from '../judge.ts'
-import { FIRST_TOPIC_ID, TimedBroker } from './timed-broker.ts'
+import { TimedBroker } from './timed-broker.ts'
 
 describe('L2: a fetch that waits', () => {
   const request = { maxWaitMs: 500, minBytes: 1, maxBytes: 1000, topics: [] }
@@ -76,14 +77,13 @@ describe('L2: a fetch that waits', () => {
     expect(failedAfter(0, 'cleaning', 'orders-0')).toEqual(late(200))
   })
 
-  test('may time out with an error while the removal of its deleted topic is queued', () => {
-    const broker = new TimedBroker({}, { 'retention.ms': '-1' })
-    const reply = broker.asked(apis.fetch, request)
-    broker.commitMetadata({ type: 'RemoveTopicRecord', version: 0, topicId: FIRST_TOPIC_ID })
-    broker.pass(500)
-    reply({ responses: answer({ errorCode: 100 }).responses.map((topic) => ({ ...topic, topicId: FIRST_TOPIC_ID })) })
-    expect(broker.violations).toEqual([])
-  })
+  test.each(['UNKNOWN_TOPIC_ID', 'UNKNOWN_TOPIC_OR_PARTITION', 'TOPIC_AUTHORIZATION_FAILED'] as const)(
+    'may wait for its other topics, although one has %s',
+    (error) => {
+      expect(answeredAfter(500, { errorCode: errorCode[error] })).toEqual([])
+      expect(answeredAfter(700, { errorCode: errorCode[error] })).toEqual([expect.stringContaining('held for 700 ms')])
+    },
+  )
 
   test.each([
     [100_000, 0],
@@ -93,8 +93,8 @@ describe('L2: a fetch that waits', () => {
     broker.append({ at: 0 })
     broker.pass(1000)
     const reply = broker.asked(apis.fetch, request)
+    broker.clock.apply({ node: 1, resource: 'busy', untilUs: broker.nowUs + readUs })
     broker.pass(100)
-    Object.assign(broker.model.node(1).options.disk, { readUs })
     reply(answer({ records: batch({ at: 0 }) }))
     expect(broker.violations).toHaveLength(violations)
   })

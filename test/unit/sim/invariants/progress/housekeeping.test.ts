@@ -182,10 +182,9 @@ describe('L7: a compacted log', () => {
     expect(broker.violations[0]).toBe(expected)
   })
 
-  test('takes longer to clean if each batch waits for a late timer', () => {
+  test('takes longer to clean while its node works', () => {
     const broker = written()
-    Object.assign(broker.model.sizes, { stepsPerSlice: 1 })
-    broker.delayTimers(100_000)
+    broker.clock.apply({ node: 1, resource: 'busy', untilUs: broker.nowUs + 1_000_000 })
     broker.pass(2200)
     expect(broker.violations).toEqual([])
     broker.pass(1000)

@@ -6,11 +6,16 @@ import { crc32c } from '../../../../../src/compression/crc32c.ts'
 import { partitionRecord, topicIdOf, topicRecord } from '../../../../../src/properties/fixtures/metadata-records.ts'
 import { ObservedCluster } from '../../../../../src/properties/fixtures/observed-cluster.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'
+import { errorCode } from '../../../../../src/protocol/errors.ts'
 import { encodeGroupRecord } from '../../../../../src/protocol/group-records/table.ts'
 import { encodeResponse } from '../../../../../src/protocol/headers.ts'
 import { encodeBatch } from '../../../../../src/protocol/record-batch-encode.ts'
 import { encodeShareRecord } from '../../../../../src/protocol/share-records/table.ts'
 import { acceptsAreFinal, nothingIsSkipped } from '../../../../../src/sim/invariants/queues/deliveries.ts'
+import {
+  offsetRequestsFailForACause,
+  offsetsAreDescribed,
+} from '../../../../../src/sim/invariants/queues/described-offsets.ts'
 import { resetsCountAtOnce } from '../../../../../src/sim/invariants/queues/resets.ts'
 import { indexFor } from '../../../../../src/sim/model/groups/catalog.ts'
 
@@ -25,7 +30,15 @@ const at = { group: groupId, partition: JOBS, topicId, leaderEpoch: 0 }
 
 class Scene extends ObservedCluster {
   constructor() {
-    super({ invariants: [acceptsAreFinal, nothingIsSkipped, resetsCountAtOnce] })
+    super({
+      invariants: [
+        acceptsAreFinal,
+        nothingIsSkipped,
+        resetsCountAtOnce,
+        offsetsAreDescribed,
+        offsetRequestsFailForACause,
+      ],
+    })
     for (const [number, topic] of ['jobs', '__share_group_state', '__consumer_offsets'].entries()) {
       const id = topicIdOf(number + 1)
       this.commitMetadata(topicRecord(topic, id), partitionRecord(id, 0, [1]), partitionRecord(id, 1, [1]))
@@ -195,6 +208,33 @@ test.each([
   const response = encodeResponse(api, 1, 1, { throttleTimeMs: 0, groups: [{ groupId, topics, errorCode: 0 }] })
   scene.trace(1, { ...described, type: 'RequestAnswered', response })
   expect(scene.violations).toEqual(violation(isDuring, 'has the lag 2, but the log ends at 1'))
+})
+
+test.each([
+  ['is reported under a name of its own', false],
+  ['is not judged after a stall', true],
+])('an error in a description %s', (_, isStalled) => {
+  const scene = new Scene()
+  scene.model.apply({ type: 'ProcessReady', node: 1 })
+  scene.trace(1, { type: 'CoordinatorLoading', partition: STATES })
+  scene.trace(1, { type: 'CoordinatorLoaded', partition: STATES, endOffset: 0 })
+  scene.pass(5000)
+  const api = apis.describeShareGroupOffsets
+  const body = { groups: [{ groupId, topics: [{ topicName: 'jobs', partitions: [index] }] }] }
+  const described = { api: api.key, clientId: 'tool', correlationId: 1, request: { version: 1, body } }
+  scene.trace(1, { ...described, type: 'RequestStarted' })
+  if (isStalled) scene.clock.apply({ node: 1, resource: 'disk', untilUs: scene.nowUs + 1000, isStall: true })
+  const failed = {
+    partitionIndex: index,
+    errorCode: errorCode.COORDINATOR_NOT_AVAILABLE,
+    startOffset: -1,
+    leaderEpoch: 0,
+  }
+  const topics = [{ topicName: 'jobs', topicId, partitions: [failed] }]
+  const response = encodeResponse(api, 1, 1, { throttleTimeMs: 0, groups: [{ groupId, topics, errorCode: 0 }] })
+  scene.trace(1, { ...described, type: 'RequestAnswered', response })
+  const needless = expect.stringMatching(/^S68 requests for share offsets fail for a cause: .* without a cause$/)
+  expect(scene.violations).toEqual(isStalled ? [] : [needless])
 })
 
 test('a deleted state may be forgotten as soon as the clock of its coordinator shows that a day has passed', () => {

@@ -5,7 +5,11 @@ import { apis } from '../../../../../src/protocol/apis.ts'
 import type { MetadataRecordInput } from '../../../../../src/protocol/metadata-records/table.ts'
 import { encodeBatch } from '../../../../../src/protocol/record-batch-encode.ts'
 import type { AnyInvariant } from '../../../../../src/sim/invariants/invariant.ts'
-import { deletionsWaitForFollowers } from '../../../../../src/sim/invariants/replication/deletions-wait.ts'
+import { timeoutsHaveACause } from '../../../../../src/sim/invariants/progress/requests.ts'
+import {
+  deletionsTimeOutForACause,
+  deletionsWaitForFollowers,
+} from '../../../../../src/sim/invariants/replication/deletions-wait.ts'
 import {
   followersConfirmTheStart,
   followersKeepUp,
@@ -347,12 +351,12 @@ describeCases(followersConfirmTheStart, create, [
   ],
 ])
 
-describeCases(deletionsWaitForFollowers, create, [
+describeCases(timeoutsHaveACause, create, [
   ['a deletion may time out before the next fetch is due', (it) => timeOutInSilence(it, 500), null],
   [
     'the silence of healthy followers excuses no longer timeout',
     (it) => timeOutInSilence(it, 5000),
-    'the undisturbed node 2',
+    'nothing disturbed the cluster',
   ],
   [
     'the disturbance of a silent follower does',
@@ -362,8 +366,14 @@ describeCases(deletionsWaitForFollowers, create, [
     },
     null,
   ],
+])
+
+describeCases(deletionsTimeOutForACause, create, [
   ['a timeout is not excused by the low watermark that it reports', (it) => timeOutDeletion(it, 100), 'time out'],
   ['the followers may confirm between the timeout and its response', (it) => timeOutDeletion(it, 1100), null],
+])
+
+describeCases(deletionsWaitForFollowers, create, [
   ['the low watermark is the start of all logs', (it) => deleteRecords(it, 0), null],
   ['the low watermark is not higher', (it) => deleteRecords(it, 1), 'the log of node 2 starts at 0'],
   [
