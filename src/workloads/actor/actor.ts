@@ -45,6 +45,8 @@ export interface Reading {
   readonly partitions: readonly TopicPartition[]
   /** `found` is a position that this process has not read up to. The history does not record it. */
   readonly from: 'beginning' | { readonly found: number | { readonly timestampMs: number } }
+  /** The leader epoch of the record before that position. Without it, a deposed leader can declare it out of range (KIP-320). */
+  readonly leaderEpoch?: number
 }
 
 /** Records for one partition, sent one after the other without waiting. */
@@ -127,13 +129,13 @@ export class Actor {
   }
 
   /** Assigns exactly these partitions to the consumer. */
-  assign(consumer: Consumer, { partitions, from }: Reading): void {
+  assign(consumer: Consumer, { partitions, from, ...known }: Reading): void {
     const { history } = this.#session
     const value = partitions.map(keyOf)
     const fields = from === 'beginning' ? { value, seekTo: from } : { value }
     const token = history.invoke(this.#process, 'assign', fields)
     const point = from === 'beginning' ? 'earliest' : from.found
-    consumer.assign(partitions.map(({ topic, partition }) => ({ topic, partition, from: point })))
+    consumer.assign(partitions.map(({ topic, partition }) => ({ topic, partition, from: point, ...known })))
     history.ok(token)
   }
 

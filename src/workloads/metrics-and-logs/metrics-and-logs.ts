@@ -25,6 +25,8 @@ const styles = {
   'send-logs': { acks: 'all', idempotent: true },
 } as const
 
+const START = { offset: 0, leaderEpoch: -1 }
+
 export const metricsAndLogs: Workload = {
   name,
   summary: 'Hosts report metrics and bursts of logs; an archive that is built in separate runs must equal the log.',
@@ -48,8 +50,8 @@ class Monitoring {
   readonly #session: ActorSession
   readonly #actor: Actor
   readonly #producers = new Map<string, Producer>()
-  /** The next offset to archive, by partition. */
-  readonly #archived = new Map<string, number>()
+  /** The next offset to archive and the leader epoch of the last line, by partition. */
+  readonly #archived = new Map<string, { readonly offset: number; readonly leaderEpoch: number }>()
   #dashboard: Consumer | undefined
 
   constructor(session: ActorSession) {
@@ -100,8 +102,8 @@ class Monitoring {
   async #archive(operation: PlannedOperation): Promise<void> {
     const key = keyOf(operation)
     const consumer = this.#session.client.consumer({ maxPollRecords: 5, fetchMinBytes: 4096, fetchMaxWaitMs: 200 })
-    const reading: Reading = { partitions: [operation], from: { found: this.#archived.get(key) ?? 0 } }
-    this.#actor.assign(consumer, reading)
+    const { offset, leaderEpoch } = this.#archived.get(key) ?? START
+    this.#actor.assign(consumer, { partitions: [operation], from: { found: offset }, leaderEpoch })
     for (let poll = 0; poll < operation.count; poll++) {
       const polled = await this.#actor.poll(consumer)
       if (polled.kind === 'failed') {
@@ -113,7 +115,8 @@ class Monitoring {
         operation.actor,
         polled.records.map((record) => polledRecord(key, record)),
       )
-      this.#archived.set(key, polled.records.at(-1)!.offset + 1)
+      const leaderEpoch = consumer.leaderEpoch(operation.topic, operation.partition)
+      this.#archived.set(key, { offset: polled.records.at(-1)!.offset + 1, leaderEpoch })
     }
     consumer.close()
   }
@@ -122,7 +125,7 @@ class Monitoring {
   async #skipDeleted({ topic, partition }: PlannedOperation): Promise<void> {
     const key = keyOf({ topic, partition })
     const earliest = await this.#session.client.offsets([{ topic, partition }], 'earliest')
-    if (earliest.kind === 'ok')
-      this.#archived.set(key, Math.max(this.#archived.get(key) ?? 0, earliest.value[0]!.offset))
+    if (earliest.kind === 'ok' && earliest.value[0]!.offset > (this.#archived.get(key) ?? START).offset)
+      this.#archived.set(key, { ...START, offset: earliest.value[0]!.offset })
   }
 }
