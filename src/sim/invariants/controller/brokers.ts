@@ -57,9 +57,7 @@ function registrationProblem({ term, before, offset }: Decision, record: RecordO
   const then = request.sessions.get(id)
   const now = term.sessions.get(id)
   const isAlive = now !== undefined && then?.brokerEpoch === now.brokerEpoch && then.metadataOffset >= 0
-  // A registration that has begun is completed, even if a late heartbeat starts a new session between its slices.
-  if (!isAlive || request.replaceable.includes(id) || term.node.mayHaveWaited(then.contactUs, term.sessionUs))
-    return undefined
+  if (!isAlive || now.isUncertain || term.node.mayHaveWaited(then.contactUs, term.sessionUs)) return undefined
   return `${registers} for a new process, although the session of the old one has not expired`
 }
 

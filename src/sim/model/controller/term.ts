@@ -30,8 +30,6 @@ export interface ControllerRequest<Body = unknown> {
   readonly sessions: ReadonlyMap<number, Session>
   /** The brokers that the controller may fence first: their sessions may have expired, or a pending heartbeat asks for it. */
   readonly fenceable: number[]
-  /** The brokers whose sessions may have been over at some time since the request arrived, because they were allowed to stop. */
-  readonly replaceable: number[]
 }
 
 export interface Session {
@@ -44,8 +42,11 @@ export interface Session {
   readonly hadGap: boolean
   /** When the controller began a fencing that may include this broker. */
   readonly fencingUs?: number | undefined
-  /** The broker was allowed to stop while another heartbeat was pending, which the controller may have handled before or after that. */
-  readonly mayHaveEnded?: boolean
+  /**
+   * The last heartbeat overlapped another heartbeat or a registration of this broker. The model does not follow the order in which
+   * they took effect, so the session may be alive or over.
+   */
+  readonly isUncertain: boolean
   /** The offset that all active brokers must apply before this one may stop, or −1 outside a controlled shutdown. */
   readonly shutdownOffset: number
 }
@@ -149,15 +150,16 @@ export class TermState {
     const sessions = new Map(this.sessions)
     const asking = this.pending(apis.brokerHeartbeat).flatMap(({ body }) => (body.wantFence ? [body.brokerId] : []))
     const fenceable = [...asking, ...[...sessions.keys()].filter((id) => this.mayFence(id))]
-    const replaceable = [...sessions.keys()].filter((id) => sessions.get(id)!.mayHaveEnded)
-    this.#pending.set(body, { api, version, body, arrivedUs: nowUs, endOffset, sessions, fenceable, replaceable })
+    this.#pending.set(body, { api, version, body, arrivedUs: nowUs, endOffset, sessions, fenceable })
     if (api !== apis.brokerHeartbeat.key) return this.noteWork(body)
     const { brokerId, brokerEpoch, currentMetadataOffset: metadataOffset } = body as BrokerHeartbeatRequest
     const broker = brokers.get(brokerId)
     if (broker?.brokerEpoch !== brokerEpoch) return
     const hadGap = !broker.isFenced && this.mayHaveExpired(brokerId)
     const session = this.sessions.get(brokerId) ?? newSession(brokerEpoch, nowUs)
-    this.sessions.set(brokerId, { ...session, contactUs: nowUs, metadataOffset, hadGap, mayHaveEnded: false })
+    const requests = [...this.pending(apis.brokerHeartbeat), ...this.pending(apis.brokerRegistration)]
+    const isUncertain = requests.some((other) => other.body !== body && other.body.brokerId === brokerId)
+    this.sessions.set(brokerId, { ...session, contactUs: nowUs, metadataOffset, hadGap, isUncertain })
   }
 
   /** Returns the request, unless it arrived before this term. */
@@ -174,24 +176,12 @@ export class TermState {
     const session = this.sessions.get(brokerId)
     if (code !== errorCode.NONE || session?.brokerEpoch !== brokerEpoch) return request
     if (shouldShutDown) {
-      if (this.#isUnfencedAgain(brokerId)) this.sessions.set(brokerId, { ...session, shutdownOffset: -1 })
-      else this.#endSession(brokerId, session)
+      if (session.isUncertain) this.sessions.set(brokerId, { ...session, shutdownOffset: -1 })
+      else this.sessions.delete(brokerId)
     } else if (wantShutDown && session.shutdownOffset < 0) {
       this.sessions.set(brokerId, { ...session, shutdownOffset: this.history.current.endOffset - 1 })
     }
     return request
-  }
-
-  #endSession(id: number, session: Session): void {
-    if (this.heartbeats(this.history.latest, id).length === 0) this.sessions.delete(id)
-    else this.sessions.set(id, { ...session, shutdownOffset: -1, mayHaveEnded: true })
-    for (const { replaceable } of this.#pending.values()) replaceable.push(id)
-  }
-
-  /** Whether a delayed heartbeat has unfenced a broker that may stop, or does so in the open transaction, which may be aborted. */
-  #isUnfencedAgain(id: number): boolean {
-    const { current, latest } = this.history
-    return latest.brokers.get(id)?.isFenced === false || current.isBeingUnfenced(id)
   }
 
   applyFencing(): void {
@@ -215,11 +205,11 @@ export class TermState {
         if (isRequested && session.fencingUs !== undefined) this.#overtaken.add(id)
         else if (!isRequested && 'fenced' in record && record.fenced === 1) this.#overtaken.delete(id)
         this.sessions.set(id, { ...session, hadGap: false, fencingUs: undefined })
-      } else this.sessions.set(id, { ...session, mayHaveEnded: false })
+      }
     }
   }
 }
 
 function newSession(brokerEpoch: number, contactUs: number): Session {
-  return { brokerEpoch, contactUs, metadataOffset: -1, hadGap: false, shutdownOffset: -1 }
+  return { brokerEpoch, contactUs, metadataOffset: -1, hadGap: false, isUncertain: false, shutdownOffset: -1 }
 }

@@ -147,13 +147,6 @@ export class ClusterState {
     return broker !== undefined && !broker.isFenced && !broker.isShuttingDown
   }
 
-  /** Whether the open transaction unfences a broker. */
-  isBeingUnfenced(id: number): boolean {
-    return (this.#held ?? []).some(
-      (record) => record.type === 'BrokerRegistrationChangeRecord' && record.brokerId === id && record.fenced < 0,
-    )
-  }
-
   /** Whether a replica's broker is active and still has the replica's directory (KIP-858). */
   isAvailable({ replicas, directories }: CommittedPartition, id: number): boolean {
     const directory = directories[replicas.indexOf(id)]

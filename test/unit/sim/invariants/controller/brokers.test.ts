@@ -70,6 +70,7 @@ function stopBeforeLateHeartbeat(cluster: ClusterScript, isUnfenced: boolean): v
 
 function replaceAfterLateHeartbeat(cluster: ClusterScript, isUnfenced: boolean): void {
   stopBeforeLateHeartbeat(cluster, isUnfenced)
+  if (isUnfenced) cluster.heartbeat(3)({})
   cluster.ask(apis.brokerRegistration, newProcess)
   cluster.commitMetadata(registration(3, cluster.model.metadata.endOffset, { ...newProcess, fenced: true }))
 }
@@ -106,7 +107,7 @@ describeCases(brokerChanges, create, [
   ['it needs an expired session too', (it) => overtakeFencing(it, 100, 1), 'has not expired'],
   ['a broker that may stop is replaced at once', (it) => replaceAfterLateHeartbeat(it, false), null],
   [
-    'it is not if a late heartbeat has unfenced it',
+    'it is not once a heartbeat has come alone',
     (it) => replaceAfterLateHeartbeat(it, true),
     'the session of the old one has not expired',
   ],
