@@ -172,12 +172,14 @@ export class MetadataLog implements LogView {
     // The node may have shut down while the snapshots were being read.
     if (this.#isResetting || this.#log.isClosed) return
     while (this.#snapshots.length > 1 && this.#exceeds(limits) && !this.#leases.delaysDeletion(this.#snapshots[0]!)) {
-      const gone = this.#snapshots.shift()!
-      this.#facts.delete(gone)
-      const next = this.#rules.trimmedStart(this.#snapshots[0]!.endOffset, committedEnd)
+      const gone = this.#snapshots[0]!
+      const next = this.#rules.trimmedStart(this.#snapshots[1]!.endOffset, committedEnd)
+      // This may roll the log, which fails on a full disk. The snapshot then stays known, so that a later pass deletes it.
       if (this.#log.startOffset < next) this.#log.moveStart(next)
       this.#log.removeBelow(next)
       removeSnapshot(this.#world.disk, METADATA_PARTITION, gone)
+      this.#snapshots.shift()
+      this.#facts.delete(gone)
     }
   }
 

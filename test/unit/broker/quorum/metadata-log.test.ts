@@ -197,6 +197,16 @@ describe('the metadata log', () => {
       expect([log.startOffset, log.endOffset, snapshotsThere()]).toEqual([startOffset, 30, snapshots])
     })
 
+    it('no snapshot forever, although a full disk has interrupted its deletion', async () => {
+      const log = await openWithThree()
+      const limits = { bytesMax: 0, ageMaxMs: -1 }
+      machine.node.disk.injector = ({ kind }) => (kind === 'append' ? { kind: 'full' } : undefined)
+      await expect(machine.run(log.retain(limits, 30))).rejects.toThrow('no space')
+      machine.node.disk.injector = undefined
+      await machine.run(log.retain(limits, 30))
+      expect([log.startOffset, snapshotsThere()]).toEqual([30, 1])
+    })
+
     it('everything once its node has shut down', async () => {
       const log = await openWithThree()
       await machine.run(directory.stop())
