@@ -1,6 +1,17 @@
 /** The controller's safety rules. `controllerRules` is the correct set, and a mutant replaces one rule. */
 
 import type { Uuid } from '../../protocol/uuid.ts'
+import type { PartitionImage } from '../metadata/partition-image.ts'
+
+/** A partition that has no leader, or whose leader is about to be replaced. */
+export interface Vacancy {
+  readonly partition: PartitionImage
+  /** The replicas and the ISR after the change that causes the election. */
+  readonly replicas: readonly number[]
+  readonly isr: readonly number[]
+  /** The replicas whose broker and log directory are available. */
+  readonly available: readonly number[]
+}
 
 export interface ControllerRules {
   /**
@@ -74,6 +85,11 @@ export interface ControllerRules {
    * addresses go unnoticed until the next election, which then has no majority. KAFKA-20661.
    */
   readonly probesMovedVoters: boolean
+  /**
+   * Overrides the result of an election with one of the available replicas, or with −1. After −1 the election is repeated for as
+   * long as a replica is available.
+   */
+  readonly chooseLeader?: (topic: string, vacancy: Vacancy, elected: number) => number
 }
 
 export const controllerRules: ControllerRules = {

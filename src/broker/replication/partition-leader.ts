@@ -253,6 +253,13 @@ export class PartitionLeader {
       progress.isCaughtUp(this.#log.endOffset, clock.monotonicUs(), lagMaxUs()) &&
       this.#proposals.isEligible(id, progress)
     const ownEnd = rules.vouchedEnd(this.#log)
-    this.#state.raiseHighWatermark(rules.replicatedEnd?.(role, ownEnd, mayJoin) ?? role.replicatedEnd(ownEnd, mayJoin))
+    const overridden = rules.replicatedEnd?.(role, ownEnd, mayJoin, this.#replicaIn(role))
+    this.#state.raiseHighWatermark(overridden ?? role.replicatedEnd(ownEnd, mayJoin))
+  }
+
+  /** Only an overriding rule needs this, so the broker's own allocates nothing for it. */
+  #replicaIn(role: LeaderRole) {
+    const { nodeId, topic, index } = this.#around
+    return { nodeId, topic, index, highWatermark: this.#state.highWatermark, minInSync: this.#minInSync(role) }
   }
 }

@@ -41,6 +41,16 @@ export type OutOfRange =
   | { readonly kind: 'restart'; readonly offset: number }
   | { readonly kind: 'go-on' }
 
+/** The replica whose high watermark is about to advance. */
+interface LeadingReplica {
+  readonly nodeId: number
+  readonly topic: string
+  readonly index: number
+  readonly highWatermark: number
+  /** `min.insync.replicas`, limited to the number of replicas. */
+  readonly minInSync: number
+}
+
 export interface ReplicationRules {
   /**
    * The error for a request with the wrong leader epoch. An older epoch means that the sender's metadata is stale, and
@@ -151,7 +161,12 @@ export interface ReplicationRules {
    */
   readonly reportsFullDisk: boolean
   /** Overrides a leader's next high watermark, which must not be above `ownEnd`. */
-  replicatedEnd?(role: LeaderRole, ownEnd: number, mayJoin: (id: number, progress: FollowerProgress) => boolean): number
+  replicatedEnd?(
+    role: LeaderRole,
+    ownEnd: number,
+    mayJoin: (id: number, progress: FollowerProgress) => boolean,
+    replica: LeadingReplica,
+  ): number
   /** Overrides whether a follower may stay in the ISR. */
   staysInSync?(follower: FollowerProgress, leaderEnd: number, nowUs: number, lagMaxUs: number): boolean
   /** Overrides `truncationEnd`, including the search among the follower's epochs. */

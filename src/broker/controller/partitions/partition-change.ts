@@ -25,7 +25,7 @@ import { assert } from '../../../world/assert.ts'
 import { isSameList } from '../../../world/same-list.ts'
 import { directoryIn, type PartitionImage } from '../../metadata/partition-image.ts'
 import { type PartitionChange, partitionChange } from '../records.ts'
-import type { ControllerRules } from '../rules.ts'
+import type { ControllerRules, Vacancy } from '../rules.ts'
 
 /** Values of `leaderRecoveryState`. A recovering leader may be missing committed records. */
 export const RECOVERED = 0
@@ -64,6 +64,8 @@ export interface PartitionSurroundings {
   readonly minInSync: number
   /** Whether the cluster tracks eligible leader replicas (`eligible.leader.replicas.version`). */
   readonly tracksEligible: boolean
+  /** Returns the leader to take in place of the elected one. Default: every election stands. */
+  readonly overrule?: ((vacancy: Vacancy, elected: number) => number) | undefined
 }
 
 type Assignment = Pick<PartitionImage, 'replicas' | 'addingReplicas' | 'removingReplicas' | 'isr'>
@@ -99,7 +101,8 @@ export function changeTowards(
     (id) => goal.directories?.get(id) ?? directoryIn(partition, id) ?? around.directoryOf(id),
   )
   const placed = { directories, ...assignment }
-  const { leader, isUnclean } = elect(partition, placed, eligible, goal.election ?? 'online', around)
+  const elected = elect(partition, placed, eligible, goal.election ?? 'online', around)
+  const { leader, isUnclean } = overruled(elected, partition, assignment, around)
   const isAlone = isUnclean || (leader !== NO_LEADER && !isr.includes(leader))
   const isKept = isr.length === 0 && !isAlone && !around.rules.mayEmptyIsr(around.tracksEligible)
   const inSync = isAlone ? [leader] : isKept ? partition.isr : isr
@@ -181,6 +184,18 @@ function elect(
   }
   const unclean = rules.mayElectUncleanly(election === 'unclean') ? replicas.find(mayLead) : undefined
   return unclean === undefined ? { leader: NO_LEADER, isUnclean: false } : { leader: unclean, isUnclean: true }
+}
+
+/** A leader that stays was not elected, so it cannot be overruled. */
+function overruled(
+  elected: Elected,
+  partition: PartitionImage,
+  { replicas, isr }: Assignment,
+  { overrule, mayLead }: PartitionSurroundings,
+): Elected {
+  if (overrule === undefined || (elected.leader === partition.leader && elected.leader !== NO_LEADER)) return elected
+  const leader = overrule({ partition, replicas, isr, available: replicas.filter(mayLead) }, elected.leader)
+  return leader === elected.leader ? elected : { leader, isUnclean: false }
 }
 
 /** Kept from when the partition loses its leader until it has one again. */

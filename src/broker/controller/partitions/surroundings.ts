@@ -1,5 +1,6 @@
 /** Builds the inputs of partition changes from the current cluster state. */
 
+import { NO_LEADER } from '../../../protocol/constants.ts'
 import { isActive } from '../../metadata/broker-image.ts'
 import { ELIGIBLE_LEADER_REPLICAS } from '../../metadata/features.ts'
 import type { PartitionImage } from '../../metadata/partition-image.ts'
@@ -7,7 +8,7 @@ import type { Decider } from '../decider.ts'
 import { directoryOf, isOnlineDirectory } from '../directories.ts'
 import type { PartitionChange } from '../records.ts'
 import { mayBeUnclean, minInSyncOf } from '../topic-defaults.ts'
-import { changeTowards, type PartitionGoal } from './partition-change.ts'
+import { changeTowards, type PartitionGoal, type PartitionSurroundings } from './partition-change.ts'
 
 /** Whether a broker is active. This can differ from the state for a broker that is being fenced or unfenced. */
 export type Serves = (brokerId: number) => boolean
@@ -27,6 +28,7 @@ export function changesOfTopic(
     directoryOf: (brokerId: number) => directoryOf(state, brokerId),
     minInSync: minInSyncOf(controller, topic),
     tracksEligible: state.featureLevel(ELIGIBLE_LEADER_REPLICAS) > 0,
+    overrule: overrulingOf(controller, topic),
   }
   const election = mayBeUnclean(controller, topic) ? ('unclean' as const) : ('online' as const)
   const departing = departingBrokers(controller)
@@ -35,6 +37,17 @@ export function changesOfTopic(
     const mayLead = (replica: number): boolean =>
       serves(replica) && isElectable(replica) && isOnline(controller, partition, goal, replica)
     return changeTowards(partition, { election, ...goal }, { mayLead, ...shared })
+  }
+}
+
+/** The rule may wait for something that the controller is not notified of, so an election without a winner is repeated. */
+function overrulingOf(controller: Decider, topic: string): PartitionSurroundings['overrule'] {
+  const { chooseLeader } = controller.options.rules
+  if (chooseLeader === undefined) return undefined
+  return (vacancy, elected) => {
+    const leader = chooseLeader(topic, vacancy, elected)
+    if (leader === NO_LEADER && vacancy.available.length > 0) controller.retryElections()
+    return leader
   }
 }
 
