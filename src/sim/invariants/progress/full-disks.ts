@@ -45,5 +45,5 @@ export const writableWithRoom = guarantee('L1 a partition is writable while enou
 function obstacleOf({ logs }: Model, { id }: Node, key: string, { leader, isr }: CommittedPartition) {
   if (leader === id) return 'leads'
   const endAt = (node: number): number => logs.get(key)?.replicaAt(node)?.endOffset ?? 0
-  return isr.includes(id) && endAt(id) < endAt(leader) ? 'holds back' : undefined
+  return leader >= 0 && isr.includes(id) && endAt(id) < endAt(leader) ? 'holds back' : undefined
 }
