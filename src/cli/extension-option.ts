@@ -1,8 +1,8 @@
-/** `--extension FILE`: finds and loads a user's own mutants, invariants and properties. */
+/** `--extension FILE`: finds and loads a user's own mutants, designs, invariants and properties. */
 
 import { ExtensionError } from '../extension/extension-error.ts'
 import { Guard } from '../extension/guard.ts'
-import { type LoadedExtension, loadExtension } from '../extension/load-extension.ts'
+import { isDesignOf, type LoadedExtension, loadExtension } from '../extension/load-extension.ts'
 import { mutantNames } from '../sim/mutants/combined.ts'
 import type { Mutant } from '../sim/mutants/mutant.ts'
 import type { Plan, PlannedExtension } from '../sim/plan/plan.ts'
@@ -13,6 +13,8 @@ export interface ExtensionOptions {
   readonly extension?: string
   /** Leaves out the built-in invariants or properties. */
   readonly onlyExtension?: boolean
+  /** It may name a design of the extension. */
+  readonly mutant?: string
 }
 
 /** Returns undefined without the option. @throws {CommandError} if the file is not a valid extension */
@@ -28,18 +30,24 @@ export function extensionIn({ extension, onlyExtension }: ExtensionOptions): Loa
   }
 }
 
-/** The mutants of the extension, to be listed and to choose plans. @throws {CommandError} */
+/** The mutants and designs of the extension, to be listed and to choose plans. @throws {CommandError} */
 export function ownMutants(options: ExtensionOptions): readonly Mutant[] {
   const extension = extensionIn(options)
-  return extension?.mutants.map(({ name }) => new Guard(extension).mutantNamed(name)!) ?? []
+  return extension === undefined ? [] : plantableNames(extension).map((name) => new Guard(extension).mutantNamed(name)!)
+}
+
+/** What `--mutant` can name in the extension. */
+export function plantableNames({ mutants, designs }: LoadedExtension): readonly string[] {
+  return [...mutants, ...designs].map(({ name }) => name)
 }
 
 /** The extension as a plan names it. @throws {CommandError} if it would add nothing to a run */
 export function plannedExtension(options: ExtensionOptions): PlannedExtension | undefined {
   const extension = extensionIn(options)
   if (extension === undefined) return undefined
-  const { file, mutants, invariants } = extension
-  if (mutants.length + invariants.length === 0)
+  const { file, invariants } = extension
+  if (isDesignOf(extension, options.mutant)) return { file, isOfDesign: true }
+  if (plantableNames(extension).length + invariants.length === 0)
     throw refusal(`${file} has only properties; run them with "samsa properties --extension"`)
   if (!options.onlyExtension) return { file }
   if (invariants.length === 0) throw refusal(`${file} has no invariants, so --only-extension would check nothing`)
@@ -50,7 +58,7 @@ export function plannedExtension(options: ExtensionOptions): PlannedExtension | 
 export function checkAddsToRun(options: ExtensionOptions, mutant: string | null): void {
   const extension = extensionIn(options)
   if (extension === undefined || extension.invariants.length > 0) return
-  const names = extension.mutants.map(({ name }) => name)
+  const names = plantableNames(extension)
   if (names.length > 0 && !mutantNames(mutant).some((name) => names.includes(name)))
     throw refusal(`${extension.file} has no invariants, so it adds nothing without --mutant ${names.join(' or ')}`)
 }

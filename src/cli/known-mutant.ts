@@ -17,6 +17,8 @@ export function knownMutant(name: string, own: readonly Mutant[] = []): Mutant {
   const names = [...new Set(mutantNames(name).map((one) => singleMutant(one, own).name))].sort()
   const replacedBy = new Map<string, string>()
   for (const one of names.length > 1 ? names : []) {
+    if (singleMutant(one, own).isDesign)
+      throw wrongUsage(`the design ${one} is judged alone; give no other --mutant with it`)
     for (const rule of replacedRules(singleMutant(one, own))) {
       const other = replacedBy.get(rule)
       if (other !== undefined)
@@ -27,10 +29,13 @@ export function knownMutant(name: string, own: readonly Mutant[] = []): Mutant {
   return combinedMutant(joinedNames(names), (one) => singleMutant(one, own))!
 }
 
-/** Prints the story of each mutant in a known name. */
+/** Prints the story of each mutant in a known name. A pass without a design must not be taken for the verdict on one. */
 export function printPlanted(name: string | null, own: readonly Mutant[]): void {
-  for (const { story, source } of mutantNames(name).map((one) => singleMutant(one, own)))
-    print(printable(`The planted bug: ${story} (${source})`))
+  const designs = own.filter(({ isDesign }) => isDesign).map((design) => design.name)
+  if (designs.length > 0 && !designs.includes(name ?? ''))
+    print(`No design is tested without --mutant ${designs.join(' or ')}.`)
+  for (const { isDesign, story, source } of mutantNames(name).map((one) => singleMutant(one, own)))
+    print(printable(`${isDesign ? 'The design' : 'The planted bug'}: ${story} (${source})`))
 }
 
 function singleMutant(name: string, own: readonly Mutant[]): Mutant {

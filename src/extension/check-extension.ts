@@ -12,7 +12,12 @@ import type { AnyInvariant } from './facts.ts'
 import { propertyPlan } from './property-plan.ts'
 import { publicRules } from './public-rules.ts'
 
-const extensionFields: FieldKinds<Extension> = { mutants: 'a list', invariants: 'a list', properties: 'a list' }
+const extensionFields: FieldKinds<Extension> = {
+  mutants: 'a list',
+  designs: 'a list',
+  invariants: 'a list',
+  properties: 'a list',
+}
 const mutantFields: FieldKinds<MutantDefinition> = { name: 'text', story: 'text', source: 'text', rules: 'an object' }
 const invariantFields: FieldKinds<AnyInvariant> = {
   name: 'text',
@@ -45,14 +50,16 @@ export function extensionProblem(extension: Extension): string | undefined {
   const problem = fieldProblem(extension, 'the extension', extensionFields)
   if (problem !== undefined)
     return `${problem}; write defineExtension({ mutants: […], invariants: […], properties: […] })`
-  const { mutants = [], invariants = [], properties = [] } = extension
-  if (mutants.length + invariants.length + properties.length === 0)
-    return 'the extension is empty; give it mutants, invariants or properties'
+  const { mutants = [], designs = [], invariants = [], properties = [] } = extension
+  if (mutants.length + designs.length + invariants.length + properties.length === 0)
+    return 'the extension is empty; give it mutants, designs, invariants or properties'
   return (
-    firstProblem(mutants, mutantProblem) ??
+    firstProblem(mutants, (mutant) => variantProblem('mutant', mutant)) ??
+    firstProblem(designs, (design) => variantProblem('design', design)) ??
     firstProblem(invariants, ownInvariantProblem) ??
     firstProblem(properties, propertyProblem) ??
     repeatedName('mutants', mutants) ??
+    repeatedName('mutants or designs', [...mutants, ...designs]) ??
     repeatedName('invariants', invariants) ??
     repeatedName('properties', properties)
   )
@@ -81,22 +88,22 @@ function ownInvariantProblem(invariant: AnyInvariant): string | undefined {
   return asyncProblem({ initial, ...on }, `the invariant "${name}"`)
 }
 
-function mutantProblem(mutant: MutantDefinition): string | undefined {
-  const problem = fieldProblem(mutant, 'a mutant', mutantFields) ?? nameProblem('a mutant', mutant.name)
+function variantProblem(kind: 'mutant' | 'design', mutant: MutantDefinition): string | undefined {
+  const problem = fieldProblem(mutant, `a ${kind}`, mutantFields) ?? nameProblem(`a ${kind}`, mutant.name)
   if (problem !== undefined) return problem
   const { name, rules = {} } = mutant
   if (mutantNamed(name) !== undefined) return `${name} is the name of a built-in mutant; give yours another one`
   const known = Object.keys(publicRules)
   const all = `the rules are ${known.join(', ')}`
   if (Object.keys(rules).length === 0)
-    return `the mutant ${name} changes nothing, because its \`rules\` are empty; ${all}`
+    return `the ${kind} ${name} changes nothing, because its \`rules\` are empty; ${all}`
   const wrongRule = firstProblem(Object.entries(rules), ([rule, value]) => {
     if (!known.includes(rule))
-      return `the mutant ${name} replaces ${shownName(rule)}, which is no rule${didYouMean(similar(rule, known)) || `; ${all}`}`
+      return `the ${kind} ${name} replaces ${shownName(rule)}, which is no rule${didYouMean(similar(rule, known)) || `; ${all}`}`
     if (typeof value === 'function') return undefined
-    return `${rule} in the mutant ${name} must be a function such as (given, correct) => !correct, not ${shown(value)}`
+    return `${rule} in the ${kind} ${name} must be a function such as (given, correct) => !correct, not ${shown(value)}`
   })
-  return wrongRule ?? asyncProblem(rules, `the mutant ${name}`)
+  return wrongRule ?? asyncProblem(rules, `the ${kind} ${name}`)
 }
 
 function propertyProblem(property: AnyProperty): string | undefined {

@@ -1,4 +1,4 @@
-/** What a user adds to samsa's tests of the broker: mutants, invariants and stateful properties. These types are public. */
+/** What a user adds to samsa's tests of the broker: mutants, designs, invariants and stateful properties. These types are public. */
 
 import type { Client } from '../client/client.ts'
 import type { TopicsToCreate } from '../cluster/topics/create-topics.ts'
@@ -8,6 +8,7 @@ import type { MutantRules } from './public-rules.ts'
 /** The default export of the file that `--extension` names. */
 export interface Extension {
   readonly mutants?: readonly MutantDefinition[]
+  readonly designs?: readonly DesignDefinition[]
   /** They are checked in every run of `samsa chaos`, `samsa replay`, `samsa mutants` and `simulate`. */
   readonly invariants?: readonly AnyInvariant[]
   /** `samsa properties` runs them. */
@@ -26,6 +27,15 @@ export interface MutantDefinition {
   readonly rules: MutantRules
 }
 
+/**
+ * Another way for the broker to decide, which is meant to be safe. It is judged by Kafka's guarantees to clients and by the
+ * extension's invariants, and passes only if each of its rules has decided otherwise than Kafka.
+ */
+export interface DesignDefinition extends MutantDefinition {
+  /** What it does differently, in a sentence or two. */
+  readonly story?: string
+}
+
 /** Random sequences of commands on a small cluster in virtual time. A failing sequence is shrunk. */
 export interface PropertyDefinition<State = undefined> {
   /** For the command line: lower-case letters, digits and hyphens. */
@@ -41,7 +51,7 @@ export interface PropertyDefinition<State = undefined> {
     readonly settings?: Readonly<Record<string, string>>
     readonly topics?: TopicsToCreate
   }
-  /** They watch each case. Default: none, not even samsa's own. */
+  /** They watch each case. Default: none. samsa's own guarantees are checked only under a design. */
   readonly invariants?: readonly AnyInvariant[]
   /** The situations that `reach` may name. The result lists those that no case has reached. */
   readonly states?: readonly string[]

@@ -7,11 +7,21 @@ import type { AnyInvariant as ModelInvariant, Outcome } from '../sim/invariants/
 import type { FactOf, Fact as ModelFact } from '../sim/model/facts.ts'
 import type { Model } from '../sim/model/model.ts'
 import { brokerEventTypes } from '../sim/parse/parse-faults.ts'
-import type { AnyInvariant, CommitAcknowledged, Fact, RecordAcknowledged, RecordCommitted, RunEnded } from './facts.ts'
-import { partitionState, storedRecords } from './stored-records.ts'
+import type {
+  AnyInvariant,
+  ClusterState,
+  CommitAcknowledged,
+  Fact,
+  RecordAcknowledged,
+  RecordCommitted,
+  RunEnded,
+} from './facts.ts'
+import { partitionStates, storedRecords } from './stored-records.ts'
 import { TransactionOutcomes } from './transaction-outcomes.ts'
 
 export type Listener = (state: unknown, fact: object) => unknown
+
+type UserListener = (state: unknown, fact: object, cluster: ClusterState) => unknown
 
 /** Calls a user's listener. `where` names the fact in a message. */
 type Deliver = (listener: Listener, fact: Fact, where: string) => Outcome
@@ -34,12 +44,13 @@ export const factTypes: readonly string[] = [
 /** Returns the listeners for the model. They deliver nothing after `RunEnded`, although the simulator still restarts some nodes. */
 export function factListeners(on: AnyInvariant['on'], deliver: Deliver): ModelInvariant['on'] {
   let hasEnded = false
-  const listeners = Object.entries(on as Readonly<Record<string, Listener>>).map(([type, listener]) => {
+  const listeners = Object.entries(on as Readonly<Record<string, UserListener>>).map(([type, own]) => {
     const [from, create] = derived[type] ?? [type, () => brokerEvent]
     const derive = create()
     const onFact = (_: never, source: never, model: Model): Outcome => {
       if (hasEnded) return undefined
       hasEnded = type === 'RunEnded'
+      const listener: Listener = (state, fact) => own(state, fact, { partitions: () => partitionStates(model) })
       let result: Outcome
       for (const fact of derive(source, model)) {
         result = deliver(listener, Object.assign(fact, { atUs: model.nowUs }), placeOf(fact)) ?? result
@@ -109,5 +120,5 @@ function acknowledgedCommits(fact: FactOf<'OffsetCommitResponse'>, model: Model)
 }
 
 function runEnded(_: unknown, model: Model): readonly RunEnded[] {
-  return [{ type: 'RunEnded', partitions: [...model.logs.values()].flatMap((log) => partitionState(log, model) ?? []) }]
+  return [{ type: 'RunEnded', partitions: partitionStates(model) }]
 }

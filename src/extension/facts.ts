@@ -67,6 +67,31 @@ export interface PartitionState {
   readonly isCompacted: boolean
   /** The leader's records from `startOffset` on, including those of aborted and open transactions. */
   readonly records: readonly StoredRecord[]
+  /** The log of each replica that has one, in the order of `replicas`. */
+  readonly logs: readonly ReplicaLog[]
+}
+
+/** One broker's copy of a partition. That of a broker that is down is as the broker left it, including what was not flushed. */
+export interface ReplicaLog {
+  readonly node: number
+  /** What the broker itself believes, which may be outdated. It is `none` while the broker is down or starting. */
+  readonly role: 'leader' | 'follower' | 'none'
+  /** The latest leader epoch that the broker knows of. */
+  readonly leaderEpoch: number
+  /** The leader epoch of its last record, or −1. */
+  readonly lastEpoch: number
+  readonly startOffset: number
+  /** The broker takes the records below this offset to be committed. */
+  readonly highWatermark: number
+  readonly endOffset: number
+  /** From `startOffset` on, each with the leader epoch in which it was written. They may include some that compaction has removed. */
+  readonly records: readonly (StoredRecord & { readonly leaderEpoch: number })[]
+}
+
+/** What a listener can read beside its fact. */
+export interface ClusterState {
+  /** The present state of the partitions of all topics, except the internal ones. */
+  partitions(): readonly PartitionState[]
 }
 
 /** The last fact of a run that has not failed. The faults are healed, and the clients have finished. */
@@ -95,13 +120,17 @@ export interface Invariant<State = undefined> {
   readonly source?: string
   /** Called once for each run. */
   readonly initial?: () => State
-  /** A listener `(state, fact) => result` for each `type` of {@link Fact} that the invariant checks, such as `RecordCommitted`. */
+  /** A listener `(state, fact, cluster) => result` for each `type` of {@link Fact} that the invariant checks, such as `RecordCommitted`. */
   readonly on: Listeners<State>
 }
 
 /** Each fact also has its virtual time, in microseconds. */
 type Listeners<State> = {
-  readonly [Each in Fact as Each['type']]?: (state: State, fact: Each & { readonly atUs: number }) => unknown
+  readonly [Each in Fact as Each['type']]?: (
+    state: State,
+    fact: Each & { readonly atUs: number },
+    cluster: ClusterState,
+  ) => unknown
 }
 
 /** An invariant with any state. */

@@ -38,7 +38,10 @@ const EXPORT_ADVICE = 'export default defineExtension({ mutants: […], invarian
 const same = <Definition>(definition: Definition): Definition => definition
 /** What `samsa/sim` is for a file that samsa loads. */
 export const definers = Object.fromEntries(
-  ['Simulation', 'Workload', 'Invariant', 'Mutant', 'Property', 'Extension'].map((kind) => [`define${kind}`, same]),
+  ['Simulation', 'Workload', 'Invariant', 'Mutant', 'Design', 'Property', 'Extension'].map((kind) => [
+    `define${kind}`,
+    same,
+  ]),
 )
 
 const REPEATABLE = 'a run must be repeatable'
@@ -84,8 +87,12 @@ export function extensionDigest(file: string): string {
 export function checkedExtension(extension: Extension, file: string, describe = describeError): LoadedExtension {
   const problem = extensionProblem(extension)
   if (problem !== undefined) throw new ExtensionError(`${file}: ${problem}`)
-  const { mutants = [], invariants = [], properties = [] } = extension
-  return { file, mutants, invariants, properties, describe }
+  const { mutants = [], designs = [], invariants = [], properties = [] } = extension
+  return { file, mutants, designs, invariants, properties, describe }
+}
+
+export function isDesignOf(extension: LoadedExtension | undefined, name: string | null | undefined): boolean {
+  return extension?.designs.some((design) => design.name === name) === true
 }
 
 function compiledOnce(file: string): Compiled {

@@ -17,6 +17,7 @@ import { CheckFailed } from '../sim/programs/check-failed.ts'
 import { catalogWith, programsOf } from '../sim/programs/table.ts'
 import { boot, TOPICS_CAN_BE_CREATED } from '../sim/run/phases/boot.ts'
 import { SECOND_US } from '../sim/run/phases/deadlines.ts'
+import { Recovery } from '../sim/run/phases/recovery.ts'
 import { Run } from '../sim/run/run.ts'
 import type { Violation } from '../sim/run/verdict.ts'
 import { didYouMean, similar } from '../world/nearest-name.ts'
@@ -59,12 +60,13 @@ export class PropertyCase {
   constructor(options: CaseOptions) {
     const { guard, name, seed, rules } = options
     const property = guard.extension.properties.find((each) => each.name === name)!
-    const plan = { ...(propertyPlan(property.cluster ?? {}) as { readonly plan: Plan }).plan, seed }
+    const plan = guard.judged({ ...(propertyPlan(property.cluster ?? {}) as { readonly plan: Plan }).plan, seed })
     if (!property.invariants?.length) guard.count('property', name)
     this.#property = property
     this.#options = options
     this.#guard = guard
     this.run = new Run(plan, programsOf(plan, catalogWith([])), rules, false)
+    guard.models = [this.run.sites[0].model]
     this.run.sites[0].watch((property.invariants ?? []).map((invariant) => guard.invariant(invariant)))
     this.cluster = new DrivenCluster(this.run, rules, (text) => this.#say(text))
     this.#context = {
@@ -147,7 +149,10 @@ export class PropertyCase {
     await this.#callChecks('finish', () => this.#property.finish?.(this.#state as never, this.#context))
     if (this.hasFailed) return
     await this.cluster.heal()
-    this.run.sites[0].model.apply({ type: 'RunEnded' })
+    const { sites, servers } = this.run
+    // A design that commits nothing loses nothing.
+    if (this.#guard.hasDesign) await new Recovery(this.run, sites[0], servers).catchUp()
+    sites[0].model.apply({ type: 'RunEnded' })
   }
 
   /** Tells the running command by its name, unless it has said what it does. */

@@ -1,11 +1,15 @@
 /**
- * The decisions of the broker that a user's mutant can replace. Their names, fields and results are public and must stay as they
+ * The decisions of the broker that a user's mutant or design can replace. Their names, fields and results are public and must stay as they
  * are. Each is mapped to one of the broker's own rules, which may therefore change.
  */
 
+import { maximal } from '../broker/replication/isr.ts'
+import { NO_LEADER } from '../protocol/constants.ts'
 import { errorCode } from '../protocol/errors.ts'
+import type { Model } from '../sim/model/model.ts'
 import type { Rules } from '../sim/mutants/rules.ts'
 import type { Topology } from '../sim/plan/topology.ts'
+import { type LeaderElection, leaderElection } from './leader-election.ts'
 
 /** A decision of the broker. It gets what the broker knows, and what the correct broker decides. */
 export type Rule<Given, Result = boolean> = (given: Readonly<Given>, correct: Result) => Result
@@ -20,7 +24,24 @@ interface LogEnd {
   readonly endOffset: number
 }
 
-/** The rules that a mutant can replace. */
+/** What a leader knows when its high watermark may advance. */
+interface Replication {
+  readonly node: number
+  readonly topic: string
+  readonly partition: number
+  readonly leaderEndOffset: number
+  readonly highWatermark: number
+  /** The records below this offset were written in earlier leader epochs. */
+  readonly epochStartOffset: number
+  /** It includes the leader, and a follower that the leader has proposed for it. */
+  readonly isr: readonly number[]
+  /** `min.insync.replicas`, limited to the number of replicas. */
+  readonly minInSync: number
+  /** All other replicas, with what each has confirmed in this epoch: from 0 to `leaderEndOffset`. */
+  readonly followers: readonly { readonly node: number; readonly endOffset: number }[]
+}
+
+/** The rules that a mutant or a design can replace. */
 export interface MutantRules {
   /** The index of the batch in `stored` that `batch` repeats, or −1. `stored` has the producer's last five, oldest first. KIP-98. */
   readonly findDuplicate?: Rule<{ batch: Sequences; stored: readonly Sequences[] }, number>
@@ -29,7 +50,9 @@ export interface MutantRules {
   /** The offset, at most `endOffset`, to which a follower truncates a log that has diverged from the leader's. KIP-101. */
   readonly truncationOffset?: Rule<{ endOffset: number; highWatermark: number; leaderEpochEndOffset: number }, number>
   /** The offset, at most `leaderEndOffset`, to which a leader raises its high watermark. Writes with acks=all wait for it. */
-  readonly nextHighWatermark?: Rule<{ leaderEndOffset: number }, number>
+  readonly nextHighWatermark?: Rule<Replication, number>
+  /** The next leader of a partition: one of `live`, or −1 for none yet, after which the rule is asked again within a second. */
+  readonly chooseLeader?: Rule<LeaderElection, number>
   /** Whether the ISR is large enough to accept and to commit a write with acks=all. */
   readonly hasEnoughInSync?: Rule<{ inSync: number; minInSync: number }>
   /** Whether a follower has caught up far enough to join the ISR. */
@@ -50,13 +73,29 @@ export type RuleName = keyof MutantRules
 
 type Replacement<Name extends RuleName> = NonNullable<MutantRules[Name]>
 
+type Given<Name extends RuleName> = Parameters<Replacement<Name>>[0]
+
 interface Entry<Name extends RuleName> {
   /** The clusters in which the broker makes this decision often. Default: a single broker. */
   readonly topology?: Topology
-  /** The lowest and the highest result of a rule that returns a number. */
-  range?(given: Parameters<Replacement<Name>>[0]): readonly [min: number, max: number]
-  install(rules: Rules, decide: Replacement<Name>): Rules
+  /** The results that it may have besides the correct one. Default: true and false. */
+  allowed?(given: Given<Name>): Allowed
+  /** Results up to this one have the same effect. Default: each result has its own. */
+  floor?(given: Given<Name>): number
+  /** `models` returns those of the run's clusters. There are none in the test of a single part. */
+  install(rules: Rules, decide: Replacement<Name>, models: () => readonly Model[]): Rules
 }
+
+export interface Allowed {
+  /** Completes "it must return". */
+  readonly text: string
+  has(result: unknown): boolean
+}
+
+const wholeNumbers = (min: number, max: number): Allowed => ({
+  text: `a whole number from ${min} to ${max}`,
+  has: (result) => Number.isInteger(result) && Number(result) >= min && Number(result) <= max,
+})
 
 const producing: Topology = { controllers: 1, brokers: 3, workloads: ['activity-tracking', 'order-processing'] }
 const replicated: Topology = { controllers: 1, brokers: 3 }
@@ -67,7 +106,7 @@ const logEndOf = ({ epoch, endOffset }: LogEnd): LogEnd => ({ epoch, endOffset }
 export const publicRules: { readonly [Name in RuleName]: Entry<Name> } = {
   findDuplicate: {
     topology: producing,
-    range: ({ stored }) => [-1, stored.length - 1],
+    allowed: ({ stored }) => wholeNumbers(-1, stored.length - 1),
     install: (rules, decide) =>
       replaced(rules, 'log', 'findDuplicate', (correct, stored, batch) => {
         const given = { batch: sequencesOf(batch), stored: stored.map(sequencesOf) }
@@ -83,7 +122,7 @@ export const publicRules: { readonly [Name in RuleName]: Entry<Name> } = {
   },
   truncationOffset: {
     topology: replicated,
-    range: ({ endOffset }) => [0, endOffset],
+    allowed: ({ endOffset }) => wholeNumbers(0, endOffset),
     install: (rules, decide) =>
       replaced(rules, 'replication', 'truncationEnd', (correct, leader, _own, { endOffset, highWatermark }) =>
         decide({ endOffset, highWatermark, leaderEpochEndOffset: leader.endOffset }, correct),
@@ -91,13 +130,47 @@ export const publicRules: { readonly [Name in RuleName]: Entry<Name> } = {
   },
   nextHighWatermark: {
     topology: producing,
-    range: ({ leaderEndOffset }) => [0, leaderEndOffset],
+    allowed: ({ leaderEndOffset }) => wholeNumbers(0, leaderEndOffset),
+    floor: ({ highWatermark }) => highWatermark,
     install: (rules, decide) => ({
       ...rules,
       replication: {
         ...rules.replication,
-        replicatedEnd: (role, leaderEndOffset, mayJoin) =>
-          decide({ leaderEndOffset }, role.replicatedEnd(leaderEndOffset, mayJoin)),
+        replicatedEnd(role, leaderEndOffset, mayJoin, { nodeId, topic, index, highWatermark, minInSync }) {
+          const given: Replication = {
+            node: nodeId,
+            topic,
+            partition: index,
+            leaderEndOffset,
+            highWatermark,
+            epochStartOffset: role.epochStart,
+            isr: [...maximal(role.isr)],
+            minInSync,
+            followers: [...role.followers].map(([node, { endOffset }]) => ({
+              node,
+              endOffset: Math.min(Math.max(endOffset, 0), leaderEndOffset),
+            })),
+          }
+          return decide(given, role.replicatedEnd(leaderEndOffset, mayJoin))
+        },
+      },
+    }),
+  },
+  chooseLeader: {
+    topology: replicated,
+    allowed({ live }) {
+      const nodes = [NO_LEADER, ...live.map(({ node }) => node)]
+      return {
+        text: `-1 or the node of a live replica (here ${nodes.join(', ')})`,
+        has: (result) => nodes.some((node) => node === result),
+      }
+    },
+    install: (rules, decide, models) => ({
+      ...rules,
+      controller: {
+        ...rules.controller,
+        chooseLeader: (topic, vacancy, elected) =>
+          models().length === 0 ? elected : decide(leaderElection(topic, vacancy, models()), elected),
       },
     }),
   },

@@ -1,4 +1,4 @@
-/** The package's `simulate`: a run of the simulator, to which a user's extension can add a mutant and invariants. */
+/** The package's `simulate`: a run of the simulator, to which a user's extension can add a mutant or a design, and invariants. */
 
 import type { Host } from '../sim/loop/host.ts'
 import type { Plan } from '../sim/plan/plan.ts'
@@ -15,7 +15,7 @@ import { checkedExtension, loadExtension } from './load-extension.ts'
 
 /** The options of `simulate`. */
 export interface SimulateOptions extends RunOptions {
-  /** Your own mutants and invariants, or the path of the file that exports them. The plan's `mutant` may name one. Default: none. */
+  /** Your own mutants, designs and invariants, or the path of the file that exports them. The plan's `mutant` may name one. Default: none. */
   readonly extension?: Extension | string
 }
 
@@ -34,18 +34,25 @@ export async function simulate(planned: Plan, host: Host, given: SimulateOptions
     const hint = didYouMean(
       similar(
         planned.mutant,
-        loaded.mutants.map(({ name }) => name),
+        [...loaded.mutants, ...loaded.designs].map(({ name }) => name),
       ),
     )
     throw new ExtensionError(
       `the plan needs the mutant ${shown(planned.mutant)}, which ${loaded.file} does not have${hint}`,
     )
   }
-  if (planned.extension?.isAlone && loaded.invariants.length === 0)
+  const plan = guard.judged(planned)
+  if (plan.extension?.isAlone && loaded.invariants.length === 0)
     throw new ExtensionError(`${loaded.file} has no invariants, so nothing would be checked without the built-in ones`)
   const invariants = loaded.invariants.map((invariant) => guard.invariant(invariant))
-  const plan = { ...planned, extension: planned.extension ?? { file: loaded.file } }
-  const result = await run(plan, host, options, { mutant, invariants, isBroken: () => guard.mistake !== undefined })
+  const result = await run(plan, host, options, {
+    mutant,
+    invariants,
+    observe(models) {
+      guard.models = models
+    },
+    isBroken: () => guard.mistake !== undefined,
+  })
   if (guard.mistake !== undefined) throw guard.mistake
   const coverage = new Map([...result.coverage, ...guard.counts])
   return { ...result, coverage, unused: unusedParts({ coverage }) }

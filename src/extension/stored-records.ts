@@ -8,8 +8,8 @@ import { RecordCursor } from '../protocol/records.ts'
 import { simCodecs } from '../sim/devices/sim-codecs.ts'
 import type { Batch } from '../sim/facts/batch.ts'
 import type { Model } from '../sim/model/model.ts'
-import type { PartitionLog } from '../sim/model/nodes/node.ts'
-import type { PartitionState, StoredRecord } from './facts.ts'
+import type { PartitionLog, Replica } from '../sim/model/nodes/node.ts'
+import type { PartitionState, ReplicaLog, StoredRecord } from './facts.ts'
 
 const internalNames: ReadonlySet<string> = new Set(Object.values(internalTopics).map(({ name }) => name))
 
@@ -42,6 +42,10 @@ export function storedRecords(batch: Batch, log: PartitionLog, model: Model): re
   }))
 }
 
+export function partitionStates(model: Model): readonly PartitionState[] {
+  return [...model.logs.values()].flatMap((log) => partitionState(log, model) ?? [])
+}
+
 /** Returns undefined if the topic is internal or was deleted. */
 export function partitionState(log: PartitionLog, model: Model): PartitionState | undefined {
   const topic = publicTopicOf(log, model)
@@ -49,7 +53,7 @@ export function partitionState(log: PartitionLog, model: Model): PartitionState 
   const { leader, replicas, isr } = log.partition
   const replica = leader < 0 ? undefined : log.replicaAt(leader)
   const { startOffset = 0, highWatermark = 0, endOffset = 0 } = replica ?? {}
-  const records = (replica?.batchesFrom(startOffset) ?? []).flatMap((batch) => storedRecords(batch, log, model))
+  const records = recordsOf(replica, (batch) => storedRecords(batch, log, model))
   return {
     topic,
     topicId: log.topicId,
@@ -61,8 +65,45 @@ export function partitionState(log: PartitionLog, model: Model): PartitionState 
     highWatermark,
     endOffset,
     isCompacted: log.wasCompacted,
-    records: records.filter(({ offset }) => offset >= startOffset),
+    get records() {
+      return records()
+    },
+    logs: replicas.flatMap((node) => replicaLog(log, node, model) ?? []),
   }
+}
+
+/** Returns undefined if the node has no copy of the log. */
+export function replicaLog(log: PartitionLog, node: number, model: Model): ReplicaLog | undefined {
+  const replica = log.replicaAt(node)
+  if (replica === undefined) return undefined
+  const { role, leaderEpoch, startOffset, highWatermark, endOffset, batches } = replica
+  const records = recordsOf(replica, (batch) =>
+    storedRecords(batch, log, model).map((record) => ({ leaderEpoch: batch.header.leaderEpoch, ...record })),
+  )
+  return {
+    node,
+    role: replica.node.isDown ? 'none' : role,
+    leaderEpoch,
+    lastEpoch: batches.at(-1)?.header.leaderEpoch ?? -1,
+    startOffset,
+    // A restarted broker reports its high watermark with its role.
+    highWatermark: role === 'none' ? startOffset : highWatermark,
+    endOffset,
+    get records() {
+      return records()
+    },
+  }
+}
+
+/** The records that the replica has now. They are decoded when they are first read, because most listeners read few logs. */
+function recordsOf<Decoded extends StoredRecord>(
+  replica: Replica | undefined,
+  decode: (batch: Batch) => readonly Decoded[],
+): () => readonly Decoded[] {
+  const startOffset = replica?.startOffset ?? 0
+  const batches = replica?.batchesFrom(startOffset) ?? []
+  let records: readonly Decoded[] | undefined
+  return () => (records ??= batches.flatMap(decode).filter(({ offset }) => offset >= startOffset))
 }
 
 function publicTopicOf({ topicId }: PartitionLog, { topicNames }: Model): string | undefined {

@@ -78,6 +78,26 @@ test.for([
   expect(refused).toMatchObject({ code: 64, stderr: expect.stringContaining('for the code of --extension') })
 })
 
+test('the shards of a design merge into one verdict, with the sums of their decisions', async () => {
+  const design = "{ name: 'careful', rules: { hasEnoughInSync: (_, kafkas) => calls++ > 0 && kafkas } }"
+  writeFileSync(path('own.ts'), `let calls = 0; export default { designs: [${design}] }`)
+  const plans = ['--seeds', '2', '--controllers', '1', '--brokers', '1', '--faults', 'none']
+  for (const index of [1, 2])
+    await run('chaos', ...OWN, ...plans, '--mutant', 'careful', '--shard', `${index}/2`, '--json', `${index}.json`)
+  const { code, stdout } = await run('merge', '1.json', '2.json')
+  expect(stdout).toMatch(/The design careful held in 2 runs.*otherwise than Kafka in 2 runs: hasEnoughInSync in 2 of/s)
+  expect(code).toBe(0)
+})
+
+test.for([
+  [['properties', 'log-producers', ...OWN, '--mutant', 'own-design'], 'cannot judge the design own-design'],
+  [['chaos', ...OWN, '--mutant', 'own-design', '--mutant', 'kafka-3968-directory-not-synced'], 'is judged alone'],
+  [['mutants', ...OWN, '--only', 'own-design'], 'is a design, which is not meant to be caught'],
+] as const)('%j is refused for a design', async ([args, reason]) => {
+  write("designs: [{ name: 'own-design', rules: { mayJoinIsr: () => true } }]")
+  expect(await run(...args)).toMatchObject({ code: 64, stderr: expect.stringContaining(reason) })
+})
+
 test.for([
   [['chaos', '--extension', 'none.ts'], 'none.ts is not a file'],
   [['chaos', '--only-extension'], 'needs --extension FILE'],

@@ -13,7 +13,7 @@ import {
   warningsOf,
 } from '../../sim/report/application-counts.ts'
 import { type BrokenSeed, type ChaosReport, shrunkFailuresOf } from '../../sim/report/chaos-report.ts'
-import { unusedParts } from '../../sim/report/extension-counts.ts'
+import { designFigures, unusedParts } from '../../sim/report/extension-counts.ts'
 import { checkedInvariants } from '../../sim/report/invariant-catalog.ts'
 import { storyLines } from '../../sim/report/story.ts'
 import { findingJson } from '../../verdicts/report/finding-report.ts'
@@ -36,6 +36,7 @@ export function chaosJson(report: ChaosReport & WithLedger): object {
     from: report.from,
     mutant: report.mutant,
     extension: report.extension && { ...report.extension, unused: unusedParts(report) },
+    design: designFigures(report),
     given: givenJson(report),
     twice: report.twice,
     interrupted: report.wasInterrupted,

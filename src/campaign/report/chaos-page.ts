@@ -82,7 +82,7 @@ function section({ title, report, charts, link }: Section): string {
   const isOfBroker = report.application === undefined
   const isFine = report.broken.length + report.differences.length === 0 && campaignShortfall(report) === undefined
   const isAsExpected =
-    report.mutant === null
+    report.mutant === null || report.extension?.isOfDesign
       ? isFine
       : report.broken.length > 0 && !failsWithoutMutant(report) && untracedMutants(report).length === 0
   const differences = differenceLines(report).map((line) => `<p>${escapeHtml(line)}</p>`)
@@ -141,16 +141,18 @@ function failsWithoutMutant({ mutant, shrunk }: ChaosReport): boolean {
 function headline(report: ChaosReport): string {
   const { mutant, seeds, differences } = report
   const runs = counted(seeds, 'run')
+  const isOfDesign = report.extension?.isOfDesign
   const first =
     (report.application === undefined ? undefined : report.shrunk?.violation) ?? gravestCauses(report)[0]?.violation
   if (first?.kind === 'simulator') return 'The simulator has a bug, so these results are not reliable'
   if (failsWithoutMutant(report)) {
+    const without = `even without the ${isOfDesign ? 'design' : 'planted bug'}`
     return report.shrunk?.violation.isOfOwnCheck
-      ? 'Your invariant fails even without the planted bug'
-      : 'This build violates an invariant, even without the planted bug'
+      ? `Your invariant fails ${without}`
+      : `This build violates an invariant, ${without}`
   }
   if (untracedMutants(report).length > 0) return `Not every planted bug was caught in ${runs}`
-  if (mutant !== null && (report.extension === undefined || missedClause(report) === undefined)) {
+  if (mutant !== null && !isOfDesign && (report.extension === undefined || missedClause(report) === undefined)) {
     return first === undefined ? `The planted bug was not caught in ${runs}` : 'The planted bug was caught'
   }
   if (first !== undefined)
@@ -158,9 +160,8 @@ function headline(report: ChaosReport): string {
       ? `${verdictOf(first)}: ${first.invariant}`
       : (findingHeading(first) ?? `Check failed: ${first.invariant}`)
   if (differences.length > 0) return `${counted(differences.length, 'plan')} did not run the same way twice`
-  return missedClause(report) === undefined
-    ? `${passClause(report)} in ${runs} under faults${leftOutClause(report)}`
-    : passClause(report)
+  if (missedClause(report) !== undefined) return passClause(report)
+  return `${passClause(report)}${isOfDesign ? '' : ` in ${runs}`} under faults${leftOutClause(report)}`
 }
 
 function mutantSection(name: string | null): string {

@@ -6,7 +6,7 @@ import type { Plan } from '../../sim/plan/plan.ts'
 import { countsOf, unjudgedOf } from '../../sim/report/application-counts.ts'
 import { failureOf } from '../../sim/report/application-failure.ts'
 import { verdictOf } from '../../sim/report/category-words.ts'
-import { noViolationClause, unusedParts } from '../../sim/report/extension-counts.ts'
+import { designOf, noViolationClause, unusedParts } from '../../sim/report/extension-counts.ts'
 import { ownInvariantLines } from '../../sim/report/story.ts'
 import { SHORT_RUNS } from '../../sim/run/counters.ts'
 import type { RunResult, Violation } from '../../sim/run/verdict.ts'
@@ -74,12 +74,14 @@ export function violationLine({ kind, invariant, message, atUs, event }: Violati
   return `${kind}: ${invariant} (at ${instant(atUs)}, event ${event}): ${message}`
 }
 
-function savedFailureLines(plan: Plan, { violations, hash }: RunResult): readonly string[] {
+function savedFailureLines(plan: Plan, { violations, hash, coverage }: RunResult): readonly string[] {
   const { failure, broke, mutant } = plan
   if (failure === undefined) {
     if (violations.length > 0) return []
     if (broke !== undefined) return [`This plan once violated "${broke}"; it no longer does.`]
-    return mutant === null ? [] : [`This run does not catch the mutant ${mutant}.`]
+    return mutant === null || designOf({ coverage }) !== undefined
+      ? []
+      : [`This run does not catch the mutant ${mutant}.`]
   }
   const saved = `saved by samsa ${failure.samsaVersion} with hash ${failure.hash}`
   if (!violations.some((violation) => isSavedViolation(plan, violation))) {

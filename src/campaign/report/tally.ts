@@ -34,6 +34,7 @@ export function verdictLines(report: ChaosReport, saysPass = true): readonly str
     seedsByResult.set(result, (seedsByResult.get(result) ?? 0) + seeds.length)
   }
   for (const [result, seeds] of seedsByResult) lines.push(`${counted(seeds, 'seed')} ${result}.`)
+  if (isDesignAtFault(report)) lines.push(`The design ${report.mutant} does not hold.`)
   if (report.broken.length > 1 && report.application === undefined)
     lines.push(`These failures have ${counted(causesOf(report).length, 'cause')}.`)
   const untraced = untracedMutants(report)
@@ -61,11 +62,17 @@ export function untracedMutants(report: ChaosReport): readonly string[] {
 export function passClause(report: ChaosReport): string {
   const missed = missedClause(report) ?? uncaughtClause(report)
   if (missed !== undefined) return `${INCOMPLETE}: ${missed}`
+  if (report.extension?.isOfDesign) return `The design ${report.mutant} held in ${counted(report.seeds, 'run')}`
   if (report.application === undefined) return noViolationClause(report.extension)
   const apart = countsOf(report, 'accepted').size === 0 ? '' : ', apart from what is accepted'
   const shortfall = campaignShortfall(report)
   if (shortfall !== undefined) return `${INCOMPLETE}: ${shortfall}, and no check failed${apart}`
   return `No check ${report.isShard ? 'of this shard ' : ''}failed${apart}`
+}
+
+/** Shrinking removes a design from a plan that also fails without it. */
+function isDesignAtFault({ extension, shrunk }: ChaosReport): boolean {
+  return extension?.isOfDesign === true && shrunk !== undefined && shrunk.plan.mutant !== null
 }
 
 /** How many runs their limit of events did not end. */

@@ -71,6 +71,6 @@ function prepare(options: ChaosOptions): { readonly mutant: string | null; reado
   // A campaign that ends early gets another folder beside this one.
   const defaultReport = reportFolder({}, { mutant, application, from, seeds })
   const outputs = prepareOutputs(options, { defaultReport, reportParts: FAILURE_FILES })
-  if (known !== undefined) printPlanted(mutant, ownMutants(options))
+  printPlanted(mutant, ownMutants(options))
   return { mutant, outputs }
 }

@@ -67,7 +67,10 @@ export function addChaos(program: Command, argv: readonly string[], done: Done):
         'plant a known bug in the broker; stops at the first catch unless --seeds, --minutes or --keep-going is given',
       ),
     )
-    .option('--extension <file>', 'add your own mutants and invariants: the file that exports defineExtension({ ... })')
+    .option(
+      '--extension <file>',
+      'add your own mutants, designs and invariants: the file that exports defineExtension({ ... })',
+    )
     .option('--only-extension', 'check only the invariants of that file, and not the built-in ones')
     .option(
       '--complete',

@@ -19,6 +19,7 @@ import { mutants as allMutants } from '../../sim/mutants/table.ts'
 import type { Provenance } from '../../sim/report/chaos-report.ts'
 import { unusedParts } from '../../sim/report/extension-counts.ts'
 import { messageOf } from '../../world/message-of.ts'
+import { wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
 import { type ExtensionOptions, ownMutants } from '../extension-option.ts'
 import { knownMutant } from '../known-mutant.ts'
@@ -83,8 +84,14 @@ export async function mutants(options: MutantsOptions, provenance: Provenance): 
 /** A list has all mutants. A search takes only those of the extension, if it has any. @throws {CommandError} */
 function chosenMutants(options: MutantsOptions): readonly Mutant[] {
   const own = ownMutants(options)
-  if (options.only !== undefined) return [knownMutant(options.only, own)]
-  return options.list === true || own.length === 0 ? [...allMutants, ...own] : own
+  const only = options.only === undefined ? undefined : knownMutant(options.only, own)
+  if (only?.isDesign)
+    throw wrongUsage(
+      `${only.name} is a design, which is not meant to be caught; test it with "samsa properties --mutant"`,
+    )
+  if (only !== undefined) return [only]
+  const bugs = own.filter(({ isDesign }) => !isDesign)
+  return options.list === true || bugs.length === 0 ? [...allMutants, ...bugs] : bugs
 }
 
 /** One line for each mutant, beginning with its name. */

@@ -15,6 +15,7 @@ import type { WithLedger } from '../../search/ledger/summary.ts'
 import { ledgerLines } from '../../search/ledger/summary-report.ts'
 import { unjudgedOf } from '../../sim/report/application-counts.ts'
 import { type ChaosReport, shrunkFailuresOf } from '../../sim/report/chaos-report.ts'
+import { brokerName } from '../../sim/report/extension-counts.ts'
 import { storyLines } from '../../sim/report/story.ts'
 import { boundsLine } from '../../verdicts/report/bounds.ts'
 import { inCompare, unjudgedLines } from '../../verdicts/report/completeness.ts'
@@ -92,7 +93,7 @@ function reportLines(report: ChaosReport): readonly string[] {
 }
 
 /** The title of a report. */
-export function titleOf({ mutant, application, seeds, from }: ChaosReport): string {
+export function titleOf({ mutant, extension, application, seeds, from }: ChaosReport): string {
   if (application !== undefined) return `${counted(seeds, 'seed')} from ${from} of ${application}`
-  return `${counted(seeds, 'seed')} from ${from} of ${mutant === null ? 'this build' : `the mutant ${mutant}`}`
+  return `${counted(seeds, 'seed')} from ${from} of ${brokerName({ mutant, extension })}`
 }

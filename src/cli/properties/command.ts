@@ -34,7 +34,7 @@ export function addProperties(program: Command, argv: readonly string[], done: (
     .addOption(mutantsOption('plant a known bug; stops at the first catch unless --rounds or --keep-going is given'))
     .option(
       '--extension <file>',
-      'add your own mutants, invariants and properties: the file that exports defineExtension({ ... })',
+      'add your own mutants, designs, invariants and properties: the file that exports defineExtension({ ... })',
     )
     .option('--only-extension', 'check only the invariants and properties of that file, and not the built-in ones')
     .option('--no-shrink', 'print only what happened, and the command that repeats it')

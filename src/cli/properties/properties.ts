@@ -18,7 +18,7 @@ import type { OutputOptions } from '../search/options.ts'
 import { publish } from '../search/publish.ts'
 import { defaultFolder, propertiesPublication } from './publication.ts'
 import { runSearch } from './run-search.ts'
-import { availableProperties, leftOutOf, selectedProperties } from './selected-properties.ts'
+import { availableProperties, leftOutOf, selectedFor, selectedProperties } from './selected-properties.ts'
 import { storedShard } from './shards.ts'
 
 export interface PropertiesOptions extends OutputOptions, ExtensionOptions, LedgerOptions {
@@ -41,13 +41,13 @@ export async function properties(
 ): Promise<ExitCode> {
   const own = extensionIn(options)
   const isAlone = options.onlyExtension === true
-  const selected = selectedProperties(selection, availableProperties(own, isAlone))
+  const selected = selectedFor(options.mutant, own, selectedProperties(selection, availableProperties(own, isAlone)))
   if (options.list) return list(selected, options)
   checkLedgerOptions(options)
   const { seed = 1, rounds, time, shard, jobs, shrink, state, keepGoing: keepsGoing } = options
   const mutant = options.mutant === undefined ? undefined : knownMutant(options.mutant, ownMutants(options))
   const timeMs = time === undefined ? undefined : time * 1000
-  const extension = own && { file: own.file, isAlone }
+  const extension = own && { file: own.file, isAlone, ...(mutant?.isDesign && { isOfDesign: true }) }
   const choice: SearchChoice = {
     selection,
     seed,

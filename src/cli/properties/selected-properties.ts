@@ -1,12 +1,13 @@
 /** The properties that the arguments of `samsa properties` select. */
 
-import type { LoadedExtension } from '../../extension/load-extension.ts'
-import { type Description, guarantees } from '../../properties/harness/property.ts'
+import { isDesignOf, type LoadedExtension } from '../../extension/load-extension.ts'
+import { type Description, guarantees, OWN_PART } from '../../properties/harness/property.ts'
 import { selectedBy } from '../../properties/harness/selection.ts'
 import { allProperties, isOfCluster, OWN_INVARIANTS, ownProperties } from '../../properties/runner/catalog.ts'
 import { printable } from '../../render/printable.ts'
 import { mutantNames } from '../../sim/mutants/combined.ts'
 import { wrongUsage } from '../command-error.ts'
+import { plantableNames } from '../extension-option.ts'
 import { refusal } from '../user-files.ts'
 
 /** In the order of the catalog. No words select all. @throws {CommandError} if a word selects none */
@@ -40,6 +41,20 @@ export function availableProperties(extension: LoadedExtension | undefined, isAl
   throw refusal(`${file} has neither properties nor invariants, so --only-extension would check nothing`)
 }
 
+/** A built-in property of a single part checks Kafka's own mechanism, so it cannot judge a design. @throws {CommandError} if none is left */
+export function selectedFor(
+  mutant: string | undefined,
+  extension: LoadedExtension | undefined,
+  selected: readonly Description[],
+): readonly Description[] {
+  if (!isDesignOf(extension, mutant)) return selected
+  const judges = selected.filter((property) => isOfCluster(property) || property.parts.includes(OWN_PART))
+  if (judges.length > 0) return judges
+  throw wrongUsage(
+    `the built-in properties of single parts check how Kafka works, so they cannot judge the design ${mutant}; select "cluster" or a property of your own`,
+  )
+}
+
 /** The names of the extension's properties that are not selected. @throws {CommandError} if nothing of the extension is used */
 export function leftOutOf(
   extension: LoadedExtension,
@@ -48,7 +63,7 @@ export function leftOutOf(
 ): readonly string[] {
   const own = ownProperties(extension).map(({ name }) => name)
   const leftOut = own.filter((name) => !selected.some((each) => each.name === name))
-  const mutants = extension.mutants.map(({ name }) => name)
+  const mutants = plantableNames(extension)
   if (
     leftOut.length < own.length ||
     mutantNames(mutant).some((name) => mutants.includes(name)) ||

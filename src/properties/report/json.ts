@@ -1,6 +1,7 @@
 /** A run of `samsa properties` as JSON, for programs. Fields may be added, but never renamed. Times are in milliseconds. */
 
-import { extensionGapsOf, isOfMutant, type PropertyResult, unreachedOf } from '../runner/result.ts'
+import { designFigures } from '../../sim/report/extension-counts.ts'
+import { extensionGapsOf, isOfMutant, type PropertyResult, unreachedOf, usedIn } from '../runner/result.ts'
 import { type FailedResult, type PropertiesReport, repeatCommand } from './properties-report.ts'
 import { resultsOf, summaryOf, verdictOf } from './verdict.ts'
 
@@ -17,6 +18,7 @@ export function propertiesJson(report: PropertiesReport): object {
     timeMs,
     mutant,
     extension,
+    design: designFigures({ coverage: usedIn(report.results) }),
     cases: summaryOf(report.results).cases,
     wallMs: Math.round(report.wallMs),
     guarantees: report.guarantees.map((name) => {

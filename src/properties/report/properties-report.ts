@@ -7,6 +7,7 @@ import type { Shard } from '../../search/shard.ts'
 import { mutantNames } from '../../sim/mutants/combined.ts'
 import type { PlannedExtension } from '../../sim/plan/plan.ts'
 import type { Provenance } from '../../sim/report/chaos-report.ts'
+import { brokerName } from '../../sim/report/extension-counts.ts'
 import type { Guarantee } from '../harness/property.ts'
 import { failuresOf, isOfMutant, type PropertyResult, type RoundFailure } from '../runner/result.ts'
 
@@ -108,5 +109,5 @@ export function titleOf({
   const selected = selection.length === 0 ? 'all properties' : selection.join(', ')
   const part = shard === undefined ? '' : `, shard ${shard.index}/${shard.count}`
   const ofFile = extension?.isAlone ? ` of ${extension.file}` : ''
-  return `${selected}${ofFile}${mutant === null ? '' : ` with the mutant ${mutant}`}${part}`
+  return `${selected}${ofFile}${mutant === null ? '' : ` with ${brokerName({ mutant, extension })}`}${part}`
 }

@@ -1,8 +1,11 @@
-/** The verdict of a run of `samsa properties`. It is a pass only if every selected property was tried and held, with no planted bug. */
+/**
+ * The verdict of a run of `samsa properties`. It is a pass only if every selected property was tried and held, with no planted bug.
+ * A design passes in the same way, once each of its rules has decided otherwise than Kafka.
+ */
 
 import { abridged, counted, grouped } from '../../render/figures.ts'
 import { mutantNames } from '../../sim/mutants/combined.ts'
-import { idleRules } from '../../sim/report/extension-counts.ts'
+import { differenceSentence, idleRules } from '../../sim/report/extension-counts.ts'
 import type { Guarantee } from '../harness/property.ts'
 import { extensionGapsOf, isOfMutant, type PropertyResult, usedIn } from '../runner/result.ts'
 import { failedOf, type PropertiesReport } from './properties-report.ts'
@@ -36,18 +39,22 @@ export function verdictOf(report: PropertiesReport): Verdict {
   const { results, choice } = report
   const failed = failedOf(report)
   const tried = `${counted(summaryOf(results).cases, 'case')} of ${propertyCount(results.filter(wasTried).length)}`
+  const design = choice.extension?.isOfDesign ? choice.mutant : undefined
   if (report.wasInterrupted)
     return { outcome: 'interrupted', text: `There is no verdict; ${distinctNames(failed).length} failed in ${tried}.` }
   const real = failed.filter(({ failure }) => !isOfMutant(failure))
   if (real.length > 0) {
     const isUnfinished = real.some(({ failure }) => failure.kind === 'simulator')
-    const without = choice.mutant === null ? '' : ', even without the planted bug'
+    const without =
+      choice.mutant === null ? '' : `, even without the ${design === undefined ? 'planted bug' : 'design'}`
     const cause = isUnfinished ? '. That is a bug in samsa itself, so please report it' : without
     return {
       outcome: 'failed',
       text: `${distinctNames(real).length} of ${propertyCount(results.length)} (${namesOf(real)})${cause}.`,
     }
   }
+  if (failed.length > 0 && design !== undefined)
+    return { outcome: 'failed', text: `The design ${design} does not hold: ${namesOf(failed)} failed, in ${tried}.` }
   const planted = mutantNames(choice.mutant)
   const missed = planted.filter((name) => !failed.some(({ failure }) => failure.mutant === name))
   if (failed.length > 0) {
@@ -62,7 +69,12 @@ export function verdictOf(report: PropertiesReport): Verdict {
   const shortfalls = shortfallsOf(report)
   if (shortfalls.length > 0) return { outcome: 'incomplete', text: shortfalls.join(' ') }
   const where = report.shard === undefined ? '' : ' in this shard'
-  return { outcome: 'passed', text: `Nothing was violated${where} in ${tried}${statesClause(results)}.` }
+  const extent = `${where} in ${tried}${statesClause(results)}.`
+  if (design === undefined) return { outcome: 'passed', text: `Nothing was violated${extent}` }
+  return {
+    outcome: 'passed',
+    text: `The design ${design} held${extent} ${differenceSentence({ coverage: usedIn(results) }, 'case')}`,
+  }
 }
 
 /** `PASSED: …`. */
@@ -75,10 +87,14 @@ export function verdictLine(report: PropertiesReport): string {
 function shortfallsOf({ results, choice }: PropertiesReport): readonly string[] {
   const untried = results.filter((result) => !wasTried(result))
   const shortfalls: string[] = []
-  if (choice.mutant !== null) {
+  const cases = counted(summaryOf(results).cases, 'case')
+  const idle = idleRules({ coverage: usedIn(results) })
+  if (choice.extension?.isOfDesign) {
+    if (idle.length > 0) shortfalls.push(`The design has not been tested: in ${cases}, ${idle.join('; ')}.`)
+  } else if (choice.mutant !== null) {
     const advice = choice.selection.length === 0 ? 'Run longer' : 'Run longer, or select more properties'
-    shortfalls.push(`The planted bug was not caught in ${counted(summaryOf(results).cases, 'case')}. ${advice}.`)
-    for (const clause of idleRules({ coverage: usedIn(results) })) shortfalls.push(`In these cases, ${clause}.`)
+    shortfalls.push(`The planted bug was not caught in ${cases}. ${advice}.`)
+    for (const clause of idle) shortfalls.push(`In these cases, ${clause}.`)
   }
   for (const result of results)
     for (const clause of extensionGapsOf(result))

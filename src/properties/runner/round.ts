@@ -4,7 +4,7 @@ import { type Investigation, investigate } from '../../campaign/investigate.ts'
 import { replayPlan } from '../../campaign/saved-plan.ts'
 import type { Simulator } from '../../campaign/simulator.ts'
 import { causeOf, failingOnlyFor } from '../../campaign/violation-cause.ts'
-import { loadExtension } from '../../extension/load-extension.ts'
+import { isDesignOf, loadExtension } from '../../extension/load-extension.ts'
 import { isSameCause } from '../../search/ledger/cause.ts'
 import type { SavedCase } from '../../search/ledger/records.ts'
 import { mutantNamed } from '../../sim/mutants/table.ts'
@@ -129,6 +129,9 @@ function toldRun(shrunk: Investigation, { seed, mutant }: Pick<RoundTask, 'seed'
 function planOf({ name, topology }: ClusterProperty, task: RoundTask, simulator: Simulator): Plan {
   const { seed, mutant, extension: file } = task
   if (file === undefined) return { ...simulator.plan(seed, null, topology), mutant }
+  // Only a whole run shows that a design makes progress.
+  if (isDesignOf(loadExtension(file), mutant))
+    return { ...simulator.plan(seed, null, { extension: { file, isOfDesign: true }, plans: topology }), mutant }
   if (name !== OWN_INVARIANTS) return { ...simulator.plan(seed, null, topology), mutant, extension: { file } }
   return { ...simulator.plan(seed, null, { extension: { file, isAlone: true }, plans: topology }), mutant }
 }

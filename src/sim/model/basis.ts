@@ -13,6 +13,8 @@ export interface Basis {
   readonly nowUs: number
   readonly clock: View<UndisturbedClock>
   readonly isCluster: boolean
+  /** Whether the brokers follow a user's design. Being in the ISR then says nothing about a replica's log. */
+  readonly isOfDesign: boolean
   readonly voters: readonly number[]
   readonly metadata: ClusterState
   readonly metadataHistory: View<MetadataHistory>

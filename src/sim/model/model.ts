@@ -69,6 +69,8 @@ export interface ModelOptions {
   readonly isCluster: boolean
   /** Whether faults may exceed the loss budget. If not, a loss beyond it is a violation. Default: no. */
   readonly isBeyondContract?: boolean
+  /** See `Basis.isOfDesign`. Default: no. */
+  readonly isOfDesign?: boolean | undefined
   /** Whether it is a violation if a late request of the old protocol tears a transaction. Default: no. */
   readonly isStrictAboutTransactions?: boolean
   /** Whether all listeners use SASL, or anonymous clients have quotas. Default: neither. */
@@ -104,6 +106,7 @@ const factTypesOf: ReadonlyMap<Api, { readonly request: string; readonly respons
 
 export class ModelState implements Cluster {
   readonly isCluster: boolean
+  readonly isOfDesign: boolean
   readonly latencyUs: number
   readonly sizes: Sizes
   readonly clock: View<UndisturbedClock>
@@ -150,6 +153,7 @@ export class ModelState implements Cluster {
     const details = options.isDetailed === false ? new FactBus() : bus
     this.#options = options
     this.isCluster = options.isCluster
+    this.isOfDesign = options.isOfDesign ?? false
     this.latencyUs = options.latencyUs
     this.sizes = options.sizes ?? {}
     this.clock = options.clock

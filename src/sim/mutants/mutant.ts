@@ -21,6 +21,8 @@ export interface Mutant {
   readonly topology?: Topology
   /** The invariants or anomalies that the bug is expected to violate; any one of them counts. */
   readonly invariants: readonly string[]
+  /** Set for a user's design, which is meant to hold and not to be caught. */
+  readonly isDesign?: true
   /** Returns the rules with this bug in them. */
   replace(rules: Rules): Rules
 }

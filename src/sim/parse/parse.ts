@@ -167,7 +167,7 @@ const shapeOf = ({ workloads }: Catalog, isExtended: boolean): Check =>
         accepted: optional(object({ entries: listOf(acceptedEntry), site: optional(anyText) })),
       }),
     ),
-    extension: optional(object({ file: anyText, isAlone: optional(trueOrFalse) })),
+    extension: optional(object({ file: anyText, isAlone: optional(trueOrFalse), isOfDesign: optional(trueOrFalse) })),
     whatIf: optional(whatIfShape),
     leftBroken: optional(listOf(object({ node: nodeId, how: oneOf('down', 'deaf', 'mute', 'cut-off') }), NODE_ID_MAX)),
     overtimeMs: optional(milliseconds),

@@ -113,6 +113,11 @@ export interface PlannedExtension {
   readonly file: string
   /** Whether only its invariants are checked. A broker that throws or makes no progress still ends the run. Default: false. */
   readonly isAlone?: boolean
+  /**
+   * Whether `mutant` is one of its designs, so that no check or excuse may rely on Kafka's ISR. Each run takes that from the
+   * extension again, whatever a saved plan says. Default: false.
+   */
+  readonly isOfDesign?: boolean
 }
 
 /** Whether the run checks the broker. Other runs spend their time on a user's code or settings. */

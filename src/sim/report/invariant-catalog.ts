@@ -15,6 +15,7 @@ import { processorFencesPredecessors } from '../programs/processors/fences-prede
 import { outputCommitsWithCheckpoint } from '../programs/processors/output-commits-with-checkpoint.ts'
 import { writersAreFenced } from '../programs/registry/writers-are-fenced.ts'
 import { checkedCounter, runsCounter, SHORT_RUNS, serviceCounter } from '../run/counters.ts'
+import { NOTHING_LEAKS } from '../run/phases/leaks.ts'
 import { leftOutBy } from '../swarm/given/left-out.ts'
 import { countsOf, invariantCounts, sometimesCounts } from './application-counts.ts'
 import type { ChaosReport } from './chaos-report.ts'
@@ -118,9 +119,12 @@ export function checkedInvariants({
     return { area: OWN_AREA, name, statement: name, counter: runsCounter(checkedCounter({ name })) }
   })
   const judgesProgress = leftOutBy(given?.settings ?? {}).every(({ allowance }) => allowance !== 'progress')
+  // The other checks of the implementation have counters of their own, which a design leaves at zero.
+  const isLeftOut = (name: string) =>
+    (!judgesProgress && OF_PROGRESS.includes(name)) || (extension?.isOfDesign && name === NOTHING_LEAKS)
   return [...own, ...(extension?.isAlone ? [] : catalog)].map(({ counter, ...entry }) => ({
     ...entry,
-    runs: judgesProgress || !OF_PROGRESS.includes(entry.name) ? (runs.get(counter) ?? 0) : 0,
+    runs: isLeftOut(entry.name) ? 0 : (runs.get(counter) ?? 0),
   }))
 }
 

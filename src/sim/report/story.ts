@@ -15,6 +15,7 @@ import { selectEntries } from '../story/select.ts'
 import { applicationStoryLines, regressionLine } from './application-story.ts'
 import { verdictOf } from './category-words.ts'
 import type { ShrunkFailure } from './chaos-report.ts'
+import { brokerName } from './extension-counts.ts'
 import { noticedByClients, statementOf } from './invariant-catalog.ts'
 
 /** The maximum length of a story. */
@@ -34,12 +35,11 @@ export function storyLines(shrunk: ShrunkFailure): readonly string[] {
     const next = [...debugging, `Keep it as a test: ${printable(regressionLine(plan))}`]
     return [...applicationStoryLines(shrunk), ...ending, ...next]
   }
-  const who = plan.mutant === null ? 'this build' : `the mutant ${plan.mutant}`
   const sentences = storyEntries(shrunk).map(({ atUs, who: actor, what }) => `  ${instant(atUs)}  ${actor}: ${what}`)
   return [
     `${verdictOf(violation).toUpperCase()}: ${violation.message}`,
     `  ${ruleLine(violation)}`,
-    `Seed ${shrunk.seed} of ${who}, shrunk to ${shrunk.isMinimal ? 'the smallest' : 'a smaller'} plan that fails:`,
+    `Seed ${shrunk.seed} of ${brokerName(plan)}, shrunk to ${shrunk.isMinimal ? 'the smallest' : 'a smaller'} plan that fails:`,
     ...sentences,
     ...ownInvariantLines(shrunk),
     ...ending,

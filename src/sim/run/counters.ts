@@ -107,9 +107,12 @@ export function applicationCounter(what: ApplicationCount, name: string): string
 /**
  * What a run with a user's extension counts: each `rule` of its mutant, how often that was `called` and how often it `changed` the
  * decision; each `invariant`, and how often that was `checked` and held; each one that `awaits the end` of the run, and how often it
- * `saw the end`; each `property` without an invariant, and each `check` that it made.
+ * `saw the end`; each `property` without an invariant, and each `check` that it made. The run of a `design` counts that by its
+ * name, and as `differed` too if it has changed a decision.
  */
 export type ExtensionCount =
+  | 'design'
+  | 'differed'
   | 'rule'
   | 'called'
   | 'changed'

@@ -114,7 +114,8 @@ export class Run implements RunContext {
         })
       : undefined
     const [first, ...others] = clusterPlansOf(plan, programs)
-    this.reliesOnRecords = anyNeeds(programs, 'records')
+    // A design may need more brokers than Kafka does to make progress, which does not make it unsafe.
+    this.reliesOnRecords = anyNeeds(programs, 'records') || plan.extension?.isOfDesign === true
     this.programs = this.#newPrograms(programs, [first, ...others], rules)
     const site = new Site(this, first, rules, onlooker)
     this.sites = [site, ...others.map((other) => new Site(this, other, rules))]

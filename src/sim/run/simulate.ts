@@ -10,6 +10,7 @@ import { EventKind } from '../loop/event-kinds.ts'
 import { nobody } from '../loop/event-queue.ts'
 import type { Host } from '../loop/host.ts'
 import { SimulatorStuck } from '../loop/simulator-stuck.ts'
+import type { Model } from '../model/model.ts'
 import type { Mutant } from '../mutants/mutant.ts'
 import { allRules } from '../mutants/rules.ts'
 import { mutantNamed } from '../mutants/table.ts'
@@ -43,6 +44,8 @@ export interface Additions {
   /** Undefined if the plan has no mutant, or a built-in one. */
   readonly mutant: Mutant | undefined
   readonly invariants: readonly AnyInvariant[]
+  /** Called before the run starts, with the model of each cluster. */
+  observe(models: readonly Model[]): void
   /** The run ends once this is true. */
   isBroken(): boolean
 }
@@ -82,6 +85,7 @@ export async function simulate(
     options.onlooker,
   )
   if (additions !== undefined) run.sites[0].watch(additions.invariants)
+  additions?.observe(run.sites.map(({ model }) => model))
   const { loop, hash } = run.machines
   if (options.recordEvents !== undefined) hash.recordRange(options.recordEvents.from, options.recordEvents.to)
   const { untilUs = Number.MAX_SAFE_INTEGER } = options

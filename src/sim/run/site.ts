@@ -67,6 +67,7 @@ export class Site {
       upgradesQuorum: plan.upgradesQuorum,
       sizes: plan.sizes,
       isBeyondContract: plan.profile !== 'default',
+      isOfDesign: plan.extension?.isOfDesign,
       isStrictAboutTransactions: plan.strictTransactions ?? false,
       security: plan.security && (hasSasl(plan) ? 'sasl' : 'quotas'),
       isDetailed: checksBroker(plan) || timeline !== undefined,

@@ -1,12 +1,13 @@
 /** `samsa/sim`: run your own application in the simulator, or add your own mutants, invariants and properties to the broker's tests. */
 
-import type { Extension, MutantDefinition, PropertyDefinition } from '../../extension/extension.ts'
+import type { DesignDefinition, Extension, MutantDefinition, PropertyDefinition } from '../../extension/extension.ts'
 import type { Invariant } from '../../extension/facts.ts'
 import type { Simulation } from './definition.ts'
 import type { Workload } from './extensions.ts'
 import type { DatabaseKinds } from './outside/databases/definition.ts'
 
 export type {
+  DesignDefinition,
   Extension,
   MutantDefinition,
   PropertyContext,
@@ -15,12 +16,14 @@ export type {
   VirtualCluster,
 } from '../../extension/extension.ts'
 export type {
+  ClusterState,
   CommitAcknowledged,
   Fact,
   Invariant,
   PartitionState,
   RecordAcknowledged,
   RecordCommitted,
+  ReplicaLog,
   RunEnded,
   StoredRecord,
 } from '../../extension/facts.ts'
@@ -74,6 +77,11 @@ export function defineInvariant<State = undefined>(invariant: Invariant<State>):
 /** Describes a bug in the broker, for the `mutants` of an extension. */
 export function defineMutant(mutant: MutantDefinition): MutantDefinition {
   return mutant
+}
+
+/** Describes another way for the broker to decide, which is meant to be safe, for the `designs` of an extension. */
+export function defineDesign(design: DesignDefinition): DesignDefinition {
+  return design
 }
 
 /** Describes a stateful property, for the `properties` of an extension. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { nodeHost } from '../../../src/campaign/node-host.ts'
 import type { Extension } from '../../../src/extension/extension.ts'
-import type { AnyInvariant, RecordAcknowledged, StoredRecord } from '../../../src/extension/facts.ts'
+import type { AnyInvariant, RecordAcknowledged, ReplicaLog, StoredRecord } from '../../../src/extension/facts.ts'
 import { type MutantRules, publicRules } from '../../../src/extension/public-rules.ts'
 import { simulate } from '../../../src/extension/simulate.ts'
 import type { Plan } from '../../../src/sim/plan/plan.ts'
@@ -25,6 +25,26 @@ test('an invariant sees each acknowledgement, and then the logs at the end of th
   expect(result).toMatchObject({ violations: [], unused: [] })
   expect(acknowledged).toMatchObject([0, 1, 2].map((offset) => ({ topic: 'orders', offset, acks: 'all' })))
   expect(ends).toMatchObject([acknowledged.map(({ offset, value }) => ({ offset, value }))])
+})
+
+test("a listener reads each replica's log as it is at that moment", async () => {
+  const seen: ReplicaLog[] = []
+  await watched({ RecordCommitted: (_state, _fact, cluster) => seen.push(...cluster.partitions()[0]!.logs) > 0 })
+  expect(seen.map(({ records }) => records.length)).toEqual([1, 2, 3])
+  const log = { node: 1, role: 'leader', leaderEpoch: 0, lastEpoch: 0, highWatermark: 1, endOffset: 1 }
+  expect(seen[0]).toMatchObject({ records: [{ offset: 0, leaderEpoch: 0 }], ...log })
+})
+
+test("a design is judged by Kafka's guarantees, even in a plan that leaves out the built-in checks", async () => {
+  const design = { name: 'own', rules: { findDuplicate: ({ stored }) => stored.length - 1 } satisfies MutantRules }
+  const { violations } = await run({ designs: [design] }, { mutant: 'own', extension: { file: 'own', isAlone: true } })
+  expect(violations).toMatchObject([{ kind: 'safety', category: 'guarantee' }])
+})
+
+test('a design whose other results have the same effect has not decided otherwise than Kafka', async () => {
+  const rules: MutantRules = { nextHighWatermark: ({ highWatermark }, kafkas) => (kafkas > highWatermark ? kafkas : 0) }
+  const { unused } = await run({ designs: [{ name: 'own', rules }] }, { mutant: 'own' })
+  expect(unused).toEqual([expect.stringContaining("the design's rule nextHighWatermark never decided otherwise")])
 })
 
 test('an extension that changes no decision leaves the hash of a plan as it is', async () => {

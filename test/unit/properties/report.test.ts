@@ -7,7 +7,10 @@ import type { PropertiesReport } from '../../../src/properties/report/properties
 import { propertiesResult } from '../../../src/properties/report/search-result.ts'
 import { resultLines } from '../../../src/properties/report/text.ts'
 import { verdictLine } from '../../../src/properties/report/verdict.ts'
+import type { Tally } from '../../../src/properties/runner/result.ts'
+import type { RoundTask } from '../../../src/properties/runner/round.ts'
 import { junitXml } from '../../../src/search/junit.ts'
+import { extensionCounter } from '../../../src/sim/run/counters.ts'
 import { failing, poolOf, reportOf, searched } from './made-up-rounds.ts'
 
 test('a pass says what was tried, and what was not reached', async () => {
@@ -31,6 +34,35 @@ test('the states of the whole cluster count once, however many of its properties
   expect(verdictLine(reportOf(results))).toContain('reached 2 of 4 rare states')
 })
 
+/** Each round has five cases of a design with two rules, of which only the first is sure to decide otherwise than Kafka. */
+async function reportOfDesign(answer: (task: RoundTask) => Partial<Tally> | false, electsOtherwise: boolean) {
+  const counts = [
+    ['design', 'majority', 5],
+    ['differed', 'majority', 2],
+    ['rule', 'nextHighWatermark', 5],
+    ['called', 'nextHighWatermark', 100],
+    ['changed', 'nextHighWatermark', 7],
+    ['rule', 'chooseLeader', 5],
+    ['called', 'chooseLeader', 3],
+    ...(electsOtherwise ? ([['changed', 'chooseLeader', 1]] as const) : []),
+  ] as const
+  const used = Object.fromEntries(counts.map(([what, name, count]) => [extensionCounter(what, name), count]))
+  const pool = poolOf(1, (task) => ({ used, ...answer(task) }))
+  return reportOf(await searched({ pool, mutant: 'majority' }), {
+    mutant: 'majority',
+    extension: { file: 'majority.ts', isOfDesign: true },
+  })
+}
+
+test('a design that holds passes, with how often it decided otherwise than Kafka', async () => {
+  const report = await reportOfDesign(() => false, true)
+  expect(verdictLine(report)).toMatch(
+    /^PASSED: The design majority held in 60 cases .* otherwise than Kafka in 24 cases: chooseLeader in 12 of 36 decisions, nextHighWatermark in 84 of 1.200 decisions\./,
+  )
+  expect(propertiesJson(report)).toMatchObject({ design: { name: 'majority', cases: 60, differingCases: 24 } })
+  expect(exitCodeOf(propertiesResult(report))).toBe(0)
+})
+
 const mutant = 'bug'
 const failsInB = (message?: string) => poolOf(1, (task) => task.property === 'b' && failing(task, message))
 const withoutPass: Readonly<Record<string, readonly [() => Promise<PropertiesReport>, RegExp, number]>> = {
@@ -39,6 +71,16 @@ const withoutPass: Readonly<Record<string, readonly [() => Promise<PropertiesRep
     async () => reportOf(await searched({ pool: failsInB(), mutant }), { mutant }),
     /^CAUGHT: b found the planted bug/,
     10,
+  ],
+  'a design that fails': [
+    () => reportOfDesign((task) => task.property === 'b' && failing(task), true),
+    /^FAILED: The design majority does not hold: b failed/,
+    10,
+  ],
+  'a design with a rule that always decides as Kafka does': [
+    () => reportOfDesign(() => false, false),
+    /^INCOMPLETE: The design has not been tested: .* chooseLeader never decided otherwise than Kafka in 36 calls/,
+    1,
   ],
   'a failure that needs no mutant': [
     async () => reportOf(await searched({ pool: failsInB() }), { mutant }),

@@ -62,8 +62,8 @@ export function failsForGaps(report: ChaosReport): boolean {
 }
 
 /** Says that the planted bug was missed. Runs that pass with a bug in them are no evidence of anything. */
-export function uncaughtClause({ mutant, broken, seeds, isShard }: ChaosReport): string | undefined {
-  if (mutant === null || broken.length > 0) return undefined
+export function uncaughtClause({ mutant, extension, broken, seeds, isShard }: ChaosReport): string | undefined {
+  if (mutant === null || extension?.isOfDesign || broken.length > 0) return undefined
   return `the planted bug was not caught in ${counted(seeds, 'seed')}${isShard ? ' of this shard' : ''}`
 }
 

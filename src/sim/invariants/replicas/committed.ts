@@ -31,7 +31,7 @@ export const committedRecordsStay = guarantee<Map<Replica, number>>('S2 committe
   ReplicaRoleChanged: (compared, fact) => (fact.role === 'none' ? undefined : checkCovered(compared, fact)),
   LogLoaded: shorten,
   LogMissing: shorten,
-  LogTruncated(compared, fact) {
+  LogTruncated(compared, fact, model) {
     const { replica, endOffset } = fact
     const { log, node } = replica
     shorten(compared, fact)
@@ -41,17 +41,18 @@ export const committedRecordsStay = guarantee<Map<Replica, number>>('S2 committe
     const lost = replica
       .batchesFrom(endOffset)
       .find((batch) => log.fateOf(batch) === 'committed' && !leaders.some((one) => log.isCompactedAway(batch, one)))
-    if (lost === undefined || isCommittedWithout(replica, log, lost.header.baseOffset)) return true
+    if (lost === undefined || isCommittedWithout(replica, log, lost.header.baseOffset, model)) return true
     const { baseOffset: offset, leaderEpoch } = lost.header
     const message = `${node.name} truncated ${log.name} to ${endOffset} and removed the record of epoch ${leaderEpoch} at ${offset}, but offsets below ${log.endOffset} are committed`
     return { message, offset }
   },
 })
 
-/** A follower outside the ISR and the ELR may still obey a deposed leader, while a later one commits what that leader lacks. */
-function isCommittedWithout({ node, leaderEpoch }: Replica, log: PartitionLog, offset: number): boolean {
+/** A follower outside the ISR and the ELR may still obey a deposed leader, while a later one commits what that leader lacks. Under a design, any follower may. */
+function isCommittedWithout({ node, leaderEpoch }: Replica, log: PartitionLog, offset: number, model: Model): boolean {
   const { isr = [], elr = [] } = log.partition ?? {}
-  return offset >= log.committedBefore(leaderEpoch + 1) && !isr.includes(node.id) && !elr.includes(node.id)
+  const isAwaited = !model.isOfDesign && (isr.includes(node.id) || elr.includes(node.id))
+  return offset >= log.committedBefore(leaderEpoch + 1) && !isAwaited
 }
 
 function shorten(compared: Map<Replica, number>, { replica, endOffset = 0 }: AtReplica & { endOffset?: number }): void {

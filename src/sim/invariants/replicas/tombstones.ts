@@ -10,10 +10,12 @@ export const deletionsReachEveryReplica = guarantee('S19 deletions reach every r
   source: 'Kafka documentation, delete.retention.ms',
   readsFiles: true,
   SegmentsCleaned: (_, { replica }) => (replica.log?.replicationFactor ?? 1) > 1 || undefined,
-  DeletionMissed(_, { replica: { log, node, name }, what, offset, keptOffset }, { isExcused }) {
+  DeletionMissed(_, { replica: { log, node, name }, what, offset, keptOffset }, { isExcused, isOfDesign }) {
     const cleanings = releasedBy(log?.releases ?? [], 'compaction')
     const wasInSync = cleanings.some(({ missed }) => missed.some((one) => one.offset === offset))
-    if (isExcused('a tombstone that a follower misses', wasInSync)) return true
+    // A design may commit without an in-sync follower, so only a fault at that follower explains what it has missed.
+    const hasCause = !isOfDesign || node.lastLossUs > 0 || node.rot.hasOccurred
+    if (isExcused('a tombstone that a follower misses', wasInSync && hasCause)) return true
     const message = `${node.name} keeps offset ${keptOffset} of ${name} forever: the ${what} at ${offset} was removed before this replica fetched it`
     return { message, offset }
   },

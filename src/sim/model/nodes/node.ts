@@ -67,6 +67,8 @@ export class NodeState {
   incarnation = 0
   /** Counts the `NodeTick` facts. */
   ticks = 0
+  /** Its last process has ended, and no other has started. */
+  isDown = false
   /** The broker is ready and not stopping. */
   isServing = false
   /** When it became ready for the first time. */
@@ -261,6 +263,7 @@ export class NodeState {
 
   applyStart(): void {
     this.incarnation++
+    this.isDown = false
     this.damage.applyStart()
     this.imageEnd = this.deliveredEnd = this.imageBacklogUs = 0
     for (const replica of this.replicas.values()) replica.role = 'none'
@@ -272,6 +275,7 @@ export class NodeState {
     if (isWorse || this.lastEnd === 'none' || this.lastEnd === 'clean') this.lastEnd = how
     if (isWorse) this.lastLossUs = this.#model.nowUs
     this.previousEndUs = this.#model.nowUs
+    this.isDown = true
     this.isServing = false
     this.#earlierImages = []
   }

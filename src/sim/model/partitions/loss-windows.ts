@@ -10,6 +10,9 @@
  * replica that can be elected must not have crashed. The same holds for a shutdown that does not record the broker's epoch,
  * because the disk is full or the broker has not registered yet.
  *
+ * Under a user's design, the ISR does not tell who is complete or can be elected, and a design could shape it so that its own
+ * losses are declined or excused. So only the faults count: while there are victims, fewer than `min.insync.replicas` may have crashed.
+ *
  * A single replica has no budget: a power loss may always take what it has not flushed. A topic that exposes only flushed
  * records loses nothing in a power loss. Source: the durability contract.
  */
@@ -22,7 +25,7 @@ import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { PartitionLog } from '../nodes/node.ts'
 
-type Needs = Pick<Cluster, 'metadata' | 'topicNames' | 'node' | 'nodes' | 'logs' | 'isDamaged'>
+type Needs = Pick<Cluster, 'metadata' | 'topicNames' | 'node' | 'nodes' | 'logs' | 'isDamaged' | 'isOfDesign'>
 
 interface Crash {
   readonly brokerEpoch: number
@@ -127,7 +130,7 @@ export class LossWindows {
     if (registered === undefined || marker?.includes(`"brokerEpoch":${registered.brokerEpoch}}`)) return
     this.#crash(node, 'process')
     for (const [log, window] of this.#windows) {
-      if (!log.isAssignedTo(node) || hasCandidate(log, new Set(window.keys()))) continue
+      if (!log.isAssignedTo(node) || this.#hasCandidate(log, new Set(window.keys()))) continue
       for (const [id, crash] of window) {
         if (crash.isVictim && !this.#isBack(log, id, crash)) this.#exceed(log, id)
       }
@@ -139,7 +142,7 @@ export class LossWindows {
     for (const [log, window] of this.#windows) {
       const isCleared =
         log.partition !== undefined && (topic === '' || this.#model.topicNames.get(log.partition.topicId) === topic)
-      if (!isCleared || hasCandidate(log, new Set(window.keys()))) continue
+      if (!isCleared || this.#hasCandidate(log, new Set(window.keys()))) continue
       for (const node of this.victims(log)) this.#exceed(log, node)
     }
   }
@@ -184,7 +187,14 @@ export class LossWindows {
 
   #survives(log: PartitionLog, crashed: ReadonlySet<number>, victims: number): boolean {
     const budget = this.#model.metadata.tracksEligibleLeaders ? log.minInSync - 1 : 0
-    return victims <= budget && hasCandidate(log, crashed)
+    return victims <= budget && this.#hasCandidate(log, crashed)
+  }
+
+  /** Whether a complete replica that has not crashed can be elected. Under a design, whether Kafka would be sure to have one. */
+  #hasCandidate(log: PartitionLog, crashed: ReadonlySet<number>): boolean {
+    if (this.#model.isOfDesign) return crashed.size < log.minInSync
+    const { isr, elr } = log.partition!
+    return [...isr, ...elr].some((node) => !crashed.has(node) && isComplete(log, node))
   }
 
   #hasRegisteredAgain(node: number, { brokerEpoch, incarnationIds }: Crash): boolean {
@@ -199,12 +209,6 @@ function isAtRisk(log: PartitionLog): boolean {
   const hasRecords = ({ node, endOffset }: PartitionLog['replicas'][number]) =>
     endOffset > 0 && log.isAssignedTo(node.id)
   return log.replicationFactor > 1 && (log.endOffset > 0 || log.replicas.some(hasRecords))
-}
-
-/** Whether a complete replica that has not crashed can be elected. */
-function hasCandidate(log: PartitionLog, crashed: ReadonlySet<number>): boolean {
-  const { isr, elr } = log.partition!
-  return [...isr, ...elr].some((node) => !crashed.has(node) && isComplete(log, node))
 }
 
 /** Whether every in-sync replica has every batch that was ever committed. */

@@ -16,8 +16,8 @@ const keeps = (what: string) =>
   `S19: node 2 keeps offset 0 of orders-0 forever: the ${what} at 1 was removed before this replica fetched it`
 
 /** Node 2 copies the first batch and falls out of sync. Node 1 commits all and cleans; node 2 then gets the last one. */
-function copiedLate(batches: readonly Uint8Array[], cleanerKnowsOfLag = true): ReplicasJudge {
-  const judge = new ReplicasJudge([1, 2])
+function copiedLate(batches: readonly Uint8Array[], cleanerKnowsOfLag = true, isOfDesign = false): ReplicasJudge {
+  const judge = new ReplicasJudge([1, 2], undefined, false, isOfDesign)
   const append = (node: number, at: number) => {
     const batch = batches[at]!.slice()
     assignOffsets(batch, 0, at, 0)
@@ -67,6 +67,10 @@ describe('S19: a follower that copies a cleaned log', () => {
   ])('may miss a tombstone %s', (_name, batches) => {
     const judge = copiedLate(batches)
     expect([judge.found('S19'), missedOffsets(judge)]).toEqual([[], []])
+  })
+
+  test('must not miss a tombstone under a design, even if it counted as in sync', () => {
+    expect(copiedLate(log('a=1', 'a', 'b=1'), false, true).found('S19')).toEqual([keeps('tombstone')])
   })
 
   test('excuses the history if the cleaner could not know of its lag', () => {

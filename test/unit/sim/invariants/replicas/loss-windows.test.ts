@@ -190,3 +190,32 @@ describe('a loss beyond the budget', () => {
     expect(judge.found('S1')).toHaveLength(1)
   })
 })
+
+describe('a leader that is the only candidate loses power', () => {
+  function alone(isOfDesign: boolean): ReplicasJudge {
+    const judge = new ReplicasJudge([1, 2, 3], [], true, isOfDesign)
+    judge.register([1, 1], [2, 2], [3, 3])
+    judge.leads(1, 0)
+    for (const node of [2, 3]) judge.follows(node, 0)
+    judge.append([1, 2], { at: 0 })
+    judge.high([1], 1)
+    judge.change({ isr: [1, 3] })
+    return judge
+  }
+
+  test.each([
+    { isOfDesign: false, isWithinBudget: false },
+    { isOfDesign: true, isWithinBudget: true },
+  ])('which the ISR neither prevents nor excuses under a design: %j', ({ isOfDesign, isWithinBudget }) => {
+    const judge = alone(isOfDesign)
+    expect(judge.model.lossWindows.allows([1], 'power')).toBe(isWithinBudget)
+    judge.crash(1, 'power-loss')
+    expect(judge.model.isDamaged).toBe(!isWithinBudget)
+  })
+
+  test('and a second crash is beyond the budget under a design too', () => {
+    const judge = alone(true)
+    judge.crash(1, 'power-loss')
+    expect(judge.model.lossWindows.allows([2], 'process')).toBe(false)
+  })
+})

@@ -39,8 +39,9 @@ export class ReplicasJudge extends ObservedCluster {
     replicas: readonly number[] = [1, 2, 3],
     invariants: readonly AnyInvariant[] = usual,
     isBeyondContract = false,
+    isOfDesign = false,
   ) {
-    super({ invariants, isBeyondContract, nodes: replicas, settings: { 'min.insync.replicas': '2' } })
+    super({ invariants, isBeyondContract, isOfDesign, nodes: replicas, settings: { 'min.insync.replicas': '2' } })
     this.create(replicas)
   }
 
