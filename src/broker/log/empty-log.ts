@@ -1,3 +1,5 @@
+/** Builds the log of a new partition. `recovery/log-loader.ts` builds one from files. */
+
 import { KeptRecords } from './kept-records.ts'
 import { LeaderEpochs } from './leader-epochs.ts'
 import type { LogParts } from './log-parts.ts'
