@@ -4,13 +4,15 @@ import { apis } from '../../protocol/apis.ts'
 import { MEMBER_EPOCH } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { ResponseOf } from '../../sim/model/groups/call.ts'
+import { sortedJson } from '../harness/property.ts'
 import { GROUP, Member, type Owned, type Subscription } from './member.ts'
 
 export class ConsumerMember extends Member {
   override memberId = this.profile.isOld ? '' : this.profile.name
   /** Whether a stray heartbeat may have changed what the coordinator knows of it, since it last sent all fields. */
   mayBeMisrepresented = false
-  #assigned: readonly Owned[] = []
+  /** The same array as `owned`, once a poll has applied it. */
+  #assigned = this.owned
   /** What the coordinator is known to have received. */
   #known: { readonly subscription: Subscription; readonly owned: readonly Owned[] } | undefined
 
@@ -72,11 +74,12 @@ export class ConsumerMember extends Member {
     if (code !== errorCode.NONE) return
     this.memberId = memberId!
     this.epoch = memberEpoch
-    this.isQuiet = assignment === null
-    if (assignment === null) return
     const { topicNames } = this.around.broker.model
-    this.#assigned = assignment.topicPartitions.flatMap(({ topicId, partitions }) =>
+    const assigned = assignment?.topicPartitions.flatMap(({ topicId, partitions }) =>
       partitions.map((index) => ({ topic: topicNames.get(topicId)!, topicId, index })),
     )
+    // A coordinator may repeat an assignment at any time.
+    if (assigned !== undefined && sortedJson(assigned) !== sortedJson(this.#assigned)) this.#assigned = assigned
+    this.isQuiet = this.#assigned === this.owned
   }
 }

@@ -49,7 +49,7 @@ function reportsOf({
     const member = after.members.get(id)!
     if (member.epoch === MEMBER_EPOCH.away) return `away ${id} ${member.epoch}`
     const isNew = joined.includes(id) || holdingOf(member) !== holdingOf(before.members.get(id)!)
-    ensure(isNew, `the unchanged assignment of ${id} is written again`)
+    ensure(isNew || records.length > 1, `the coordinator writes nothing but the unchanged assignment of ${id}`)
     return `${Object.keys(memberStates)[member.state]} ${id} ${member.epoch}`
   })
   const epochs =

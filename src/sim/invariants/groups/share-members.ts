@@ -86,7 +86,8 @@ export function problemOfShareResponse(call: Heartbeat): Finding {
       memberId,
       memberEpoch: member.epoch,
       heartbeatIntervalMs,
-      assignment: isKnown ? null : catalog.namesOf(member.assigned),
+      // An assignment that the member knows may be left out, or repeated.
+      assignment: isKnown && assignment === null ? null : catalog.namesOf(member.assigned),
     },
     { ...response, assignment },
   )
