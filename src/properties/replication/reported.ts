@@ -13,10 +13,13 @@ export function watchReported(model: Model, { partitions, image, nodeId }: Servi
   const notify = (partition: Partition) => notified.set(partition, leadershipOf(partition))
   partitions.watch('b', notify)
   partitions.watchAll((partition) => partition.topic === 'b' || notify(partition))
+  // A broker applies changes in slices, all in one instant. Those that arrive during its start wait until it is ready.
   let imageUs = 0
-  image.onPublished(() => {
+  const applyChanges = (): void => {
     imageUs = model.nowUs
-  })
+  }
+  image.onPublished(applyChanges)
+  model.listen({ ProcessReady: (fact) => fact.node === nodeId && applyChanges() })
   return () => {
     for (const partition of new Set([...partitions.all(), ...notified.keys()])) {
       const { isLeader, isRemoved, ledSince, asLeader, asFollower, log } = partition
