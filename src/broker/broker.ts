@@ -360,6 +360,7 @@ export class Broker {
   checkBetweenEvents(): void {
     const { producerIds, fetchSessions } = this.#parts
     for (const part of [...this.#runningParts(), producerIds, fetchSessions]) part.checkBetweenEvents()
+    this.#snapshots?.checkBetweenEvents()
   }
 
   /** The components that have work of their own, which must end when the broker stops. */

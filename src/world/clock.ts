@@ -20,4 +20,14 @@ export interface Clock {
 export interface Timer {
   /** Cancels the timer. Does nothing if it has already fired. */
   cancel(): void
+  /** Whether it has fired or was cancelled. Only simulated clocks report it. */
+  readonly hasEnded?: boolean
+}
+
+/**
+ * Whether a timer is set and will still fire. It is for assertions only: a field that keeps a timer after it has fired looks as if work
+ * were scheduled, and a simulated world can tell the difference.
+ */
+export function isPending(timer: Timer | undefined): boolean {
+  return timer !== undefined && timer.hasEnded !== true
 }

@@ -264,6 +264,8 @@ export class Controller implements Decider {
   checkBetweenEvents(): void {
     if (this.#isHalted) return
     this.#check()
+    this.#term?.idleRecords.check()
+    this.#term?.upkeep.check()
     if (this.#underWay === undefined) this.#term?.sessions.check(this.state.brokers())
     this.state.check(this.#committedEnd >= this.#appliedEnd)
   }

@@ -4,7 +4,7 @@
  */
 
 import { assert } from '../../world/assert.ts'
-import type { Timer } from '../../world/clock.ts'
+import { isPending, type Timer } from '../../world/clock.ts'
 import { retryPauseUs } from '../../world/sizes.ts'
 import type { BrokerSessions } from './broker-sessions.ts'
 import type { Decider } from './decider.ts'
@@ -42,6 +42,7 @@ export class Fencing {
   check(): void {
     assert(this.#state !== 'over', 'fencing lasts as long as the term')
     assert(this.#state !== 'idle' || this.#sessions.size === 0, 'a timer runs while there are sessions')
+    assert(this.#state !== 'waiting' || isPending(this.#timer), 'fencing waits only for a timer that will fire')
   }
 
   #wait(delayUs: number): void {

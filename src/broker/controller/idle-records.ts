@@ -6,7 +6,8 @@
  * all, because it has no followers and would flush its disk twice a second for nothing.
  */
 
-import type { Clock, Timer } from '../../world/clock.ts'
+import { assert } from '../../world/assert.ts'
+import { type Clock, isPending, type Timer } from '../../world/clock.ts'
 
 export class IdleRecords {
   readonly #clock: Clock
@@ -35,6 +36,10 @@ export class IdleRecords {
   /** Called when the term ends. */
   stop(): void {
     this.#timer?.cancel()
+  }
+
+  check(): void {
+    assert(this.#timer === undefined || isPending(this.#timer), 'the next NoOp record is scheduled')
   }
 
   #wait(delayUs: number): void {

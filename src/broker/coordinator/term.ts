@@ -13,7 +13,7 @@ import { COMPRESSIONS } from '../../protocol/record-batch.ts'
 import { compressBatch } from '../../protocol/record-batch-compression.ts'
 import { encodeBatch } from '../../protocol/record-batch-encode.ts'
 import { assert } from '../../world/assert.ts'
-import type { Timer } from '../../world/clock.ts'
+import { isPending, type Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { Recent } from '../counters/recent.ts'
@@ -163,7 +163,7 @@ export class Term<S extends Shard> implements ShardLog {
   checkBetweenEvents(): void {
     assert(this.isLasting, 'a term ends in the event in which its broker stops leading')
     const { first } = this.#waiting
-    assert(first === undefined || this.#deadline !== undefined, 'a waiting write has a deadline')
+    assert(first === undefined || isPending(this.#deadline), 'a waiting write has a deadline')
     if (this.#state === 'serving') this.shard.checkBetweenEvents?.()
   }
 

@@ -9,7 +9,7 @@
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { GroupRecordInput } from '../../protocol/group-records/table.ts'
 import { assert } from '../../world/assert.ts'
-import type { Timer } from '../../world/clock.ts'
+import { isPending, type Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import { Fifo } from '../coordinator/fifo.ts'
@@ -260,7 +260,7 @@ export class ClassicGroups implements GroupKind {
   #checkGroup(groupId: string): void {
     const served = this.#groups.get(groupId)
     if (served === undefined || this.#isOver) return
-    checkGroup(served.group, (timer) => served.timers.has(timerKey(timer)), served.timers.size)
+    checkGroup(served.group, (timer) => isPending(served.timers.get(timerKey(timer))), served.timers.size)
     let held = 0
     for (const { group } of this.#groups.values()) {
       for (const { joining, syncing } of group.members.values())

@@ -8,7 +8,7 @@ import { CONFIG_RESOURCE, MEMBER_EPOCH } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import { decodeGroupRecord, encodeGroupRecord, type GroupRecordInput } from '../../protocol/group-records/table.ts'
 import { assert } from '../../world/assert.ts'
-import type { Timer } from '../../world/clock.ts'
+import { isPending, type Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import { assignmentIntervalOf, groupResourceValue } from '../config/group-resource-settings.ts'
@@ -191,6 +191,10 @@ export class ConsumerGroups implements GroupKind {
 
   checkBetweenEvents(): void {
     this.#matching.check()
+    for (const { group, timers } of this.#groups.values()) {
+      for (const { id } of group.members.values())
+        assert(isPending(timers.get(`session ${id}`)), 'each member of a consumer group has a session')
+    }
   }
 
   checkStopped(): void {

@@ -7,7 +7,7 @@
 import { CONFIG_RESOURCE, MEMBER_EPOCH } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import { assert } from '../../world/assert.ts'
-import type { Timer } from '../../world/clock.ts'
+import { isPending, type Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import { assignmentIntervalOf, groupResourceValue } from '../config/group-resource-settings.ts'
@@ -138,8 +138,10 @@ export class ShareGroups implements GroupKind {
   }
 
   checkBetweenEvents(): void {
-    for (const { group, sessions } of this.#groups.values())
+    for (const { group, sessions } of this.#groups.values()) {
       assert(sessions.size === group.members.size, 'each member of a share group has a session')
+      assert([...sessions.values()].every(isPending), 'a session that has expired ends, or its removal is tried again')
+    }
   }
 
   /** Tombstones alone would leave the group's states behind, so `states.deleteGroup` deletes it. */

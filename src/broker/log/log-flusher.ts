@@ -8,7 +8,7 @@
  */
 
 import { assert } from '../../world/assert.ts'
-import type { Timer } from '../../world/clock.ts'
+import { isPending, type Timer } from '../../world/clock.ts'
 import type { DiskError, DiskFile } from '../../world/disk.ts'
 import { retryPauseUs } from '../../world/sizes.ts'
 import type { LogConfig } from '../config/topic-settings.ts'
@@ -215,7 +215,10 @@ export class LogFlusher {
     assert((this.#finished[0] ?? active) === active, 'a flush is running if a segment was rolled')
     if (unflushed === 0) return
     assert(unflushed < config.flushMessages, 'a flush is running if flush.messages records are unflushed')
-    assert(config.flushMs >= NEVER_MS || this.#scheduled !== undefined, 'flush.ms has a timer if records are unflushed')
+    assert(
+      config.flushMs >= NEVER_MS || isPending(this.#scheduled?.timer),
+      'flush.ms has a timer if records are unflushed',
+    )
   }
 
   #start(): void {

@@ -1,7 +1,7 @@
 /** The acquisition locks of one share partition. The records of one fetch or renewal share a lock and its timer. */
 
 import { assert } from '../../world/assert.ts'
-import type { Clock, Timer } from '../../world/clock.ts'
+import { type Clock, isPending, type Timer } from '../../world/clock.ts'
 
 export interface Lock<Run> {
   readonly member: string
@@ -67,6 +67,7 @@ export class Locks<Run extends { lock: Lock<Run> | undefined }> {
       for (const lock of locks) {
         assert(lock.member === member, 'a lock is listed under its member')
         assert(lock.runs.size > 0, 'a lock is removed with its last run')
+        assert(lock.endedBy !== undefined || isPending(lock.timer), 'a lock expires')
         for (const run of lock.runs) assert(run.lock === lock, 'a run has only one lock')
       }
     }

@@ -1,7 +1,7 @@
 /** The timer for a role's deadline. If the deadline is postponed, the old timer still fires and is then set again. */
 
 import { assert } from '../../world/assert.ts'
-import type { Clock, Timer } from '../../world/clock.ts'
+import { type Clock, isPending, type Timer } from '../../world/clock.ts'
 
 export class RoleDeadline {
   readonly #clock: Clock
@@ -30,7 +30,7 @@ export class RoleDeadline {
 
   /** Asserts that the timer fires by `atUs`. */
   check(atUs: number): void {
-    const firesUs = this.#armed?.atUs ?? Number.MAX_SAFE_INTEGER
+    const firesUs = isPending(this.#armed?.timer) ? this.#armed!.atUs : Number.MAX_SAFE_INTEGER
     assert(this.#hasEnded || firesUs <= atUs, "a timer runs for the role's deadline")
   }
 

@@ -17,7 +17,7 @@ import { apis } from '../../protocol/apis.ts'
 import { NO_LEADER } from '../../protocol/constants.ts'
 import { LOST_DIRECTORY, type Uuid } from '../../protocol/uuid.ts'
 import { assert } from '../../world/assert.ts'
-import type { Timer } from '../../world/clock.ts'
+import { isPending, type Timer } from '../../world/clock.ts'
 import { promised } from '../../world/promises.ts'
 import type { World } from '../../world/world.ts'
 import { DAMAGE_ADVICE } from '../log/log-damage.ts'
@@ -83,6 +83,11 @@ export class DamagedReplicas {
     this.#isStopped = true
     this.#timer?.cancel()
     this.#timer = undefined
+  }
+
+  check(): void {
+    const isDue = !this.#isStopped && (this.#watched.size > 0 || this.#timer !== undefined)
+    assert(isDue === isPending(this.#timer), 'the next look at damaged replicas is scheduled')
   }
 
   checkStopped(): void {

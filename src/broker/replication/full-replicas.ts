@@ -14,7 +14,7 @@ import { apis } from '../../protocol/apis.ts'
 import { NO_LEADER } from '../../protocol/constants.ts'
 import { FULL_DIRECTORY, LOST_DIRECTORY, type Uuid } from '../../protocol/uuid.ts'
 import { assert } from '../../world/assert.ts'
-import type { Timer } from '../../world/clock.ts'
+import { isPending, type Timer } from '../../world/clock.ts'
 import type { LogDirectory } from '../log/directory/log-directory.ts'
 import { directoryIn, isOnFullDisk, type PartitionImage } from '../metadata/partition-image.ts'
 import { type DirectoryReportOptions, REPLICAS_AT_ONCE } from './directory-report.ts'
@@ -28,7 +28,7 @@ export interface FullReplicasOptions extends DirectoryReportOptions {
 }
 
 /** The interval between looks at the partitions. Before the first one, the followers can copy the last records that fitted. */
-const PAUSE_US = 500_000
+export const FULL_DISK_LOOK_US = 500_000
 
 export class FullReplicas {
   readonly #options: FullReplicasOptions
@@ -62,13 +62,17 @@ export class FullReplicas {
     this.#timer = undefined
   }
 
+  check(): void {
+    assert(this.#timer === undefined || isPending(this.#timer), 'the next look at a full disk is scheduled')
+  }
+
   checkStopped(): void {
     assert(this.#isStopped && this.#timer === undefined, 'a stopped broker reports no full disk')
   }
 
   #schedule(): void {
     if (this.#isStopped) return
-    this.#timer ??= this.#options.clock.setTimer(PAUSE_US, () => {
+    this.#timer ??= this.#options.clock.setTimer(FULL_DISK_LOOK_US, () => {
       const { directory, directoryId, nodeId, shrinkIsr } = this.#options
       this.#timer = undefined
       const own = this.#partitions()

@@ -4,7 +4,7 @@
  */
 
 import { assert } from '../../world/assert.ts'
-import type { Timer } from '../../world/clock.ts'
+import { isPending, type Timer } from '../../world/clock.ts'
 import { promised } from '../../world/promises.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
@@ -22,8 +22,6 @@ const FIRST_AFTER_MS = 30_000
 
 /** The retention interval while the disk is full, because retention frees space. */
 const FULL_DISK_CHECK_MS = 5000
-/** The most periodic tasks that `start` begins. */
-const TASKS = 5
 
 export interface HousekeepingOptions {
   readonly world: World
@@ -46,6 +44,8 @@ export class Housekeeping {
   readonly #highWatermarks: OffsetCheckpoint
   readonly #lines: Complaints
   readonly #timers = new Set<Timer>()
+  /** The number of periodic tasks that run. */
+  #tasks = 0
   /** Flushes that must finish before the last retention pass may remove files. */
   #flushesDue = 0
   #isStopped = false
@@ -82,6 +82,7 @@ export class Housekeeping {
     this.#isStopped = true
     for (const timer of this.#timers) timer.cancel()
     this.#timers.clear()
+    this.#tasks = 0
   }
 
   /**
@@ -135,7 +136,7 @@ export class Housekeeping {
       this.#flushesDue > 0 || this.#removalAwaited.length === 0,
       'a retention pass waits only for the previous one',
     )
-    assert(this.#timers.size <= TASKS, 'each periodic task has one timer')
+    assert(this.#timers.size === this.#tasks && [...this.#timers].every(isPending), 'each periodic task has one timer')
   }
 
   checkStopped(): void {
@@ -229,6 +230,7 @@ export class Housekeeping {
       })
       this.#timers.add(timer)
     }
+    this.#tasks++
     arm(Math.min(intervalMs, FIRST_AFTER_MS))
   }
 }

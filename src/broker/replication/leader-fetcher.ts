@@ -14,7 +14,7 @@ import { errorCode } from '../../protocol/errors.ts'
 import type { FetchResponse } from '../../protocol/messages/01-fetch.ts'
 import type { Peers } from '../../wire/peers.ts'
 import { assert } from '../../world/assert.ts'
-import type { Timer } from '../../world/clock.ts'
+import { isPending, type Timer } from '../../world/clock.ts'
 import { groupBy } from '../../world/maps.ts'
 import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
@@ -152,7 +152,7 @@ export class LeaderFetcher {
     for (const [key, followed] of this.#followed) {
       assert(followed.partition.asFollower.leaderId === this.#leaderId, "a fetcher has only its leader's partitions")
       if (followed.readyUs > nowUs) {
-        assert(this.#timer !== undefined || this.#underWay !== undefined, 'a fetcher wakes up after a backoff')
+        assert(isPending(this.#timer) || this.#underWay !== undefined, 'a fetcher wakes up after a backoff')
       } else if (followed.partition.asFollower.fetchPosition !== undefined) {
         assert(this.#underWay?.get(key)?.followed === followed || this.#besideUnderWay, 'a ready partition is fetched')
       }

@@ -10,7 +10,7 @@
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import { assert } from '../../world/assert.ts'
-import type { Timer } from '../../world/clock.ts'
+import { isPending, type Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import { Purgatory } from '../delayed/purgatory.ts'
@@ -283,6 +283,12 @@ export class Partitions {
     this.#isrChanges.check()
     this.#lifecycle.check()
     this.#housekeeping.check()
+    this.#damaged.check()
+    this.#full.check()
+    assert(
+      this.#lagTimer === undefined || isPending(this.#lagTimer),
+      'the next look for lagging followers is scheduled',
+    )
   }
 
   checkStopped(): void {

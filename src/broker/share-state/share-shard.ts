@@ -6,7 +6,7 @@
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import { decodeShareRecord, type ShareRecord } from '../../protocol/share-records/table.ts'
 import { assert } from '../../world/assert.ts'
-import type { Timer } from '../../world/clock.ts'
+import { isPending, type Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { LoggedRecord, Shard, ShardLog, Written } from '../coordinator/shard.ts'
@@ -137,7 +137,7 @@ export class ShareShard implements Shard {
   }
 
   checkBetweenEvents(): void {
-    assert(this.#upkeep !== undefined, 'the next round of upkeep is scheduled')
+    assert(isPending(this.#upkeep), 'the next round of upkeep is scheduled')
   }
 
   checkStopped(): void {

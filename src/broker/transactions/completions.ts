@@ -1,7 +1,7 @@
 /** Completes the prepared transactions of one shard: first all markers are written, and then the record that says so. */
 
 import { assert } from '../../world/assert.ts'
-import type { Timer } from '../../world/clock.ts'
+import { isPending, type Timer } from '../../world/clock.ts'
 import { retryPauseUs } from '../../world/sizes.ts'
 import type { World } from '../../world/world.ts'
 import type { ShardLog } from '../coordinator/shard.ts'
@@ -74,7 +74,10 @@ export class Completions {
     for (const [id, state] of this.#refused) {
       assert(table.states.get(id) === state && !table.isPending(id), 'a refused completion has not been written')
     }
-    assert(this.#refused.size > 0 === (this.#retry !== undefined), 'a refused completion is retried')
+    assert(
+      this.#refused.size > 0 ? isPending(this.#retry) : this.#retry === undefined,
+      'a refused completion is retried',
+    )
   }
 
   #complete(id: string, state: TransactionState): void {

@@ -5,7 +5,7 @@
  */
 
 import { assert } from '../../world/assert.ts'
-import type { Clock, Timer } from '../../world/clock.ts'
+import { type Clock, isPending, type Timer } from '../../world/clock.ts'
 
 /** How long a request is held. Later requests on its connection wait behind it. */
 const HOLD_US = 50_000
@@ -51,7 +51,8 @@ export class HeldRequests {
   }
 
   check(): void {
-    for (const [id, { resumes }] of this.#byId) {
+    for (const [id, { resumes, timer }] of this.#byId) {
+      assert(isPending(timer), 'a timer ends the wait of held requests')
       assert(resumes.length > 0 && this.#isBusy(id), 'requests are held only while their id is busy')
     }
   }

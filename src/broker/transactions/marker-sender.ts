@@ -10,7 +10,7 @@ import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { WriteTxnMarkersResponse } from '../../protocol/messages/27-write-txn-markers.ts'
 import { assert } from '../../world/assert.ts'
-import type { Timer } from '../../world/clock.ts'
+import { isPending, type Timer } from '../../world/clock.ts'
 import { retryPauseUs } from '../../world/sizes.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
@@ -92,13 +92,16 @@ export class MarkerSender {
       assert(leader < 0 || isWaiting || this.#busyLeaders.has(leader), 'a marker is queued, in flight, or retried')
     }
     for (const [leader, queue] of this.#queues) {
-      const isDue = this.#flush !== undefined || this.#busyLeaders.has(leader)
+      const isDue = isPending(this.#flush) || this.#busyLeaders.has(leader)
       assert(leader >= 0 && isDue, 'queued markers wait only for the end of the event, or for a response')
       for (const marker of queue) {
         assert(this.#jobs.has(marker.job) && marker.job.markers.has(marker), 'a marker that was cancelled is not sent')
       }
     }
-    assert(this.#failed.length > 0 === (this.#retry !== undefined), 'a marker that failed is retried')
+    assert(
+      this.#failed.length > 0 ? isPending(this.#retry) : this.#retry === undefined,
+      'a marker that failed is retried',
+    )
   }
 
   checkStopped(): void {

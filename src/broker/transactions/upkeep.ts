@@ -4,7 +4,7 @@
  */
 
 import { assert } from '../../world/assert.ts'
-import type { Timer } from '../../world/clock.ts'
+import { isPending, type Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import { inSlices } from '../delayed/slices.ts'
@@ -58,7 +58,7 @@ export class Upkeep {
     const open = [...states].filter(([, { status }]) => status === 'Ongoing')
     const isTracked = open.length === this.#open.size && open.every(([id, state]) => this.#open.get(id) === state)
     assert(isTracked, 'exactly the open transactions are checked for timeouts')
-    assert(open.length === 0 || this.#timeouts !== undefined, 'a timer runs while a transaction is open')
+    assert(open.length === 0 || isPending(this.#timeouts), 'a timer runs while a transaction is open')
     assert(states.size === 0 || this.#expiry !== undefined, 'a timer runs while there are transactional ids')
   }
 

@@ -20,7 +20,7 @@ import type {
 } from '../../protocol/messages/68-consumer-group-heartbeat.ts'
 import { type Uuid, uuidFromBytes } from '../../protocol/uuid.ts'
 import { assert } from '../../world/assert.ts'
-import type { Timer } from '../../world/clock.ts'
+import { isPending, type Timer } from '../../world/clock.ts'
 import { drawBytes } from '../../world/random.ts'
 import type { CoordinatorCalls } from '../coordinator-calls.ts'
 import { type Failure, failureOfCode } from '../outcomes.ts'
@@ -121,7 +121,7 @@ export class ConsumerMembership implements Membership {
   }
 
   polled(): void {
-    assert(this.#state !== 'inside' || this.#timer !== undefined || this.#isAsking, 'a member keeps sending heartbeats')
+    assert(this.#state !== 'inside' || isPending(this.#timer) || this.#isAsking, 'a member keeps sending heartbeats')
     this.#lastPollUs = this.#services.world.clock.monotonicUs()
   }
 

@@ -15,7 +15,7 @@ export class ManualClock implements Clock {
   nowUs = 1000
   readonly #options: Required<ClockOptions>
   /** In the order in which they fire. */
-  #timers: { readonly atUs: number; readonly fire: () => void }[] = []
+  #timers: { readonly atUs: number; readonly fire: () => void; hasEnded: boolean }[] = []
 
   constructor(options: ClockOptions = {}) {
     this.#options = { lateUs: 0, resolutionUs: 1000, epochMs: () => 0, ...options }
@@ -36,16 +36,22 @@ export class ManualClock implements Clock {
   setTimer(delayUs: number, fire: () => void): Timer {
     ensure(Number.isInteger(delayUs) && delayUs >= 0, () => `a timer has a delay of ${delayUs} µs`)
     const { lateUs, resolutionUs } = this.#options
-    const timer = { atUs: this.nowUs + Math.ceil(delayUs / resolutionUs) * resolutionUs + lateUs, fire }
-    this.#timers.splice(this.#timers.findLastIndex(({ atUs }) => atUs <= timer.atUs) + 1, 0, timer)
-    return {
+    const timer = {
+      atUs: this.nowUs + Math.ceil(delayUs / resolutionUs) * resolutionUs + lateUs,
+      fire,
+      hasEnded: false,
       cancel: () => {
+        timer.hasEnded = true
         this.#timers = this.#timers.filter((other) => other !== timer)
       },
     }
+    this.#timers.splice(this.#timers.findLastIndex(({ atUs }) => atUs <= timer.atUs) + 1, 0, timer)
+    return timer
   }
 
   fireNext(): void {
-    this.#timers.shift()!.fire()
+    const timer = this.#timers.shift()!
+    timer.hasEnded = true
+    timer.fire()
   }
 }

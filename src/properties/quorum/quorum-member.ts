@@ -119,7 +119,8 @@ export class QuorumMember {
   }
 
   checkBetweenEvents(): void {
-    for (const part of [this.parts.quorum, this.parts.controller, this.#entry]) part?.checkBetweenEvents()
+    for (const part of [this.parts.quorum, this.parts.controller, this.#entry, this.#snapshots])
+      part?.checkBetweenEvents()
   }
 
   #handle({ api, version, body, clientId, correlationId }: SeenRequest, respond: (response: object) => void): void {

@@ -36,6 +36,10 @@ export class ScheduledEvent {
     this.fire = fire
   }
 
+  get hasEnded(): boolean {
+    return this.fire === undefined
+  }
+
   /** Cancels the event. Does nothing if it has already fired. */
   cancel(): void {
     this.fire = undefined

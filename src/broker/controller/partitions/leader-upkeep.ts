@@ -9,7 +9,7 @@
 
 import { NO_LEADER } from '../../../protocol/constants.ts'
 import { assert } from '../../../world/assert.ts'
-import type { Timer } from '../../../world/clock.ts'
+import { isPending, type Timer } from '../../../world/clock.ts'
 import { retryPauseUs } from '../../../world/sizes.ts'
 import type { PartitionImage } from '../../metadata/partition-image.ts'
 import type { Decider } from '../decider.ts'
@@ -51,6 +51,11 @@ export class LeaderUpkeep {
   stop(): void {
     for (const timer of this.#timers.values()) timer.cancel()
     this.#timers.clear()
+  }
+
+  check(): void {
+    for (const [key, timer] of this.#timers)
+      assert(key === 'retry' || isPending(timer), 'the next round of each periodic election is scheduled')
   }
 
   #electMissing(): void {

@@ -6,7 +6,7 @@
  */
 
 import { assert } from '../../../world/assert.ts'
-import type { Timer } from '../../../world/clock.ts'
+import { isPending, type Timer } from '../../../world/clock.ts'
 import type { Quorum, QuorumListener } from '../quorum.ts'
 import type { QuorumNodeOptions } from '../quorum-node-options.ts'
 import type { RaftState } from '../raft/raft-state.ts'
@@ -47,7 +47,7 @@ export class Announcements implements QuorumListener {
   check(): void {
     const { state, voterSet, highWatermark } = this.#node
     const isDue = state?.role.kind === 'leader' && Math.max(state.role.epochStart, voterSet.offset) < highWatermark
-    assert(!isDue || voterSet.members.length <= 1 || this.#timer !== undefined, 'a leader watches for silent voters')
+    assert(!isDue || voterSet.members.length <= 1 || isPending(this.#timer), 'a leader watches for silent voters')
     assert(!this.#pending.has(this.#options.directory.meta.nodeId), 'a leader does not call itself')
   }
 
