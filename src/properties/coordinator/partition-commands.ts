@@ -16,6 +16,9 @@ function onPartition(weight: number, applies: (partition: StandInPartition) => b
   } satisfies Command<{ readonly broker: StandInBroker }>
 }
 
+/** The longer one outlasts a timeout and two retries of the write that it causes. */
+const OUTAGES_MS = [700, 3500]
+
 const leads = ({ isLeader }: StandInPartition) => isLeader
 
 const resign: Act = (broker, partition, step) => {
@@ -76,6 +79,13 @@ export const partitionCommands = {
     partition.appendsBeforeFailure = Number(step.oneIn(4))
     const when = partition.appendsBeforeFailure > 0 ? ' after the next one' : ''
     step.say(`the disk is full for ${partition.failingAppends} of the appends to ${partition.name}${when}`)
+  }),
+  outage: onPartition(0.4, leads, (broker, partition, step) => {
+    const ms = step.pick(OUTAGES_MS)!
+    step.say(`for ${ms} ms, the disk is full for every append to ${partition.name}`)
+    Object.assign(partition, { failingAppends: Infinity, appendsBeforeFailure: 0 })
+    broker.pass(ms)
+    partition.failingAppends = 0
   }),
 }
 

@@ -23,6 +23,8 @@ export const property = logProperty({
     truncate: 3,
     deleteRecords: 0.5,
     fetch: 2,
+    readAborted: 2,
+    raceTruncation: 1,
     pass: 6,
     restart: 2,
   },

@@ -18,6 +18,8 @@ import type { QuorumCluster } from './quorum-cluster.ts'
 type Act = (cluster: QuorumCluster, step: Step, node: number) => unknown
 
 const DURATIONS_MS = [0, 5, 300, 1000, 2500]
+/** The longest outlasts the first retries of a write. */
+const FULL_DISK_MS = [500, 1000, 2500]
 
 /** Each returns without a word if it does not apply. */
 const faults: Readonly<Record<string, readonly [weight: number, act: Act]>> = {
@@ -50,9 +52,10 @@ const faults: Readonly<Record<string, readonly [weight: number, act: Act]>> = {
     1,
     (cluster, step, node) => {
       const { disk } = cluster.server(node).node
-      step.say(`the disk of node ${node} is full for a second`)
+      const ms = step.pick(FULL_DISK_MS)!
+      step.say(`the disk of node ${node} is full for ${ms} ms`)
       disk.othersBytes += disk.freeBytes
-      cluster.after(1000, () => disk.repair())
+      cluster.after(ms, () => disk.repair())
     },
   ],
   disk: [5, disturbDisk],
@@ -253,6 +256,7 @@ function disturbDisk(cluster: QuorumCluster, step: Step, id: number): void {
     [{ kind: 'crash', when: 'before', how: 'powerLoss' }, 'sync', 'syncDirectory', 'rename', 'remove', 'truncate'],
   ])!
   let skipped = step.integer(0, 2)
+  const fullMs = step.pick(FULL_DISK_MS)!
   step.say(`a fault is prepared on the disk of node ${id}`)
   disk.injector = ({ kind, path }) => {
     if (!kinds.includes(kind) || skipped-- > 0) return undefined
@@ -264,7 +268,7 @@ function disturbDisk(cluster: QuorumCluster, step: Step, id: number): void {
     if (verdict.kind === 'error' && path.startsWith(METADATA_PARTITION) && !isRebuilt) expectHalt(cluster, id)
     if (verdict.kind !== 'full') return verdict
     disk.othersBytes += disk.freeBytes
-    cluster.after(500, () => disk.repair())
+    cluster.after(fullMs, () => disk.repair())
     return verdict
   }
 }

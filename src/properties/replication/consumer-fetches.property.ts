@@ -3,7 +3,7 @@ import * as clients from './clients.ts'
 import { command } from './cluster.ts'
 import * as consumers from './consumers.ts'
 import * as decisions from './decisions.ts'
-import { overtaking } from './episodes.ts'
+import { overtaking, slowDisk } from './episodes.ts'
 import * as faults from './faults.ts'
 import { onCluster } from './on-cluster.ts'
 import { setups } from './setup.ts'
@@ -23,7 +23,7 @@ export const property = onCluster({
     'Fetch: UNKNOWN_TOPIC_ID',
   ],
   cases: 2,
-  stepsMax: 120,
+  stepsMax: 80,
   setup: setups({
     brokers: fc.constantFrom(1, 1, 1, 3),
     topics: fc.constantFrom<Record<string, number>>({ a: 1 }, { a: 2, b: 1 }),
@@ -33,12 +33,17 @@ export const property = onCluster({
   }),
   commands: {
     consume: command(14, consumers.consume),
-    overtaking: overtaking(1.5, [
+    overtaking: overtaking(1, [decisions.bumpLeaderEpoch, decisions.elect, decisions.replaceTopic]),
+    slowDisk: slowDisk(4, [
       decisions.bumpLeaderEpoch,
       decisions.elect,
+      clients.produce,
+      clients.deleteRecords,
       clients.deleteRecords,
       decisions.retainNow,
+      decisions.retainNow,
       decisions.replaceTopic,
+      faults.closeConnection,
     ]),
     consumeAsGuest: command(1, consumers.consumeAsGuest),
     produce: command(5, clients.produce),

@@ -2,28 +2,53 @@
 
 import { apis } from '../../protocol/apis.ts'
 import { errorCode, errorName } from '../../protocol/errors.ts'
-import type { FetchResponse } from '../../protocol/messages/01-fetch.ts'
+import type { FetchRequest, FetchResponse } from '../../protocol/messages/01-fetch.ts'
 import { batchBytes } from '../../protocol/record-batch.ts'
+import { LOCAL } from '../../sim/model/clock.ts'
 import { ensure } from '../harness/property.ts'
 import type { Step } from '../harness/stateful.ts'
 import { listed, settingsInWords } from '../harness/words.ts'
-import { byTopic, describe, pickEpoch, pickTargets, type Target } from './clients.ts'
-import type { Action } from './cluster.ts'
+import { byTopic, describe, pickEpoch, pickTargets, type Target, targetsAt } from './clients.ts'
+import type { Action, Cluster } from './cluster.ts'
+import { CLIENT } from './network.ts'
 
-export const consume: Action = (cluster, step) => {
+/** Longer than an episode, so that only a change can end the wait. */
+const LONG_WAIT_MS = 600
+/** Without a fault, a fetch that need not wait has its response within this time. */
+const PROMPT_MS = 6
+
+export const consume: Action = (cluster, step) =>
+  fetch(cluster, step, { targets: pickTargets(cluster, step), maxWaitMs: step.pick([0, 60, 200])!, pickPosition })
+
+/** A consumer that is behind, so that its fetch reads from the disk. */
+export function consumeBacklog(to: number): Action {
+  return (cluster, step) => {
+    const hasBacklog = ({ replica }: Target) =>
+      replica?.role === 'leader' && replica.startOffset < replica.highWatermark
+    const targets = step.some(targetsAt(cluster, to).filter(hasBacklog), step.integer(1, 2))
+    fetch(cluster, step, { targets, maxWaitMs: LONG_WAIT_MS, pickPosition: pickInBacklog })
+  }
+}
+
+interface Fetching {
+  readonly targets: readonly Target[]
+  readonly maxWaitMs: number
+  readonly pickPosition: typeof pickPosition
+}
+
+function fetch(cluster: Cluster, step: Step, { targets, maxWaitMs, pickPosition }: Fetching): void {
   const { stage } = cluster
-  const targets = pickTargets(cluster, step)
   if (targets.length === 0) return
   const version = step.pick([18, 12, 18, 10])!
   const partitionMaxBytes = step.pick([1000, 1, 160])!
   const limits = {
-    maxWaitMs: step.pick([0, 60, 200])!,
+    maxWaitMs,
     minBytes: step.pick([1, 1, 0, 70, 200, 900])!,
     maxBytes: step.pick([1000, 1000, 1, 160])!,
-    isolationLevel: step.integer(0, 1),
+    isolationLevel: Number(!step.oneIn(3)),
     rackId: version > 10 && step.oneIn(3) ? step.pick(['west', 'east'])! : '',
   }
-  const topics = byTopic(targets, (target) => ({ partitionMaxBytes, ...pickPosition(target, version, step) }))
+  const topics = byTopic(targets, (target) => ({ partitionMaxBytes, ...pickPosition(target, step, version) }))
   const offsets = topics.flatMap(({ partitions }) => partitions.map(({ fetchOffset }) => fetchOffset))
   const settings = settingsInWords({
     'fetch.max.wait.ms': limits.maxWaitMs,
@@ -39,10 +64,15 @@ export const consume: Action = (cluster, step) => {
     const results = resultsOf(response)
     ensure(results.length === targets.length, `a fetch of ${targets.length} partitions has ${results.length} results`)
     let bytes = 0
-    for (const { records, abortedTransactions, preferredReadReplica } of results) {
+    for (const [at, { records, abortedTransactions, preferredReadReplica, logStartOffset }] of results.entries()) {
       if (preferredReadReplica >= 0) stage.context.reach('redirected consumer')
       if (abortedTransactions?.length) stage.context.reach('aborted records')
       if (!records?.length) continue
+      ensure(
+        logStartOffset <= offsets[at]!,
+        `a fetch from offset ${offsets[at]} returns records, and the log start offset ${logStartOffset}`,
+        'a fetch below the log start offset gets OFFSET_OUT_OF_RANGE',
+      )
       const most = Math.max(
         Math.min(partitionMaxBytes, limits.maxBytes - bytes),
         bytes === 0 ? batchBytes(records, 0) : 0,
@@ -66,7 +96,47 @@ export const consume: Action = (cluster, step) => {
   })
 }
 
-function pickPosition(target: Target, version: number, step: Step) {
+/** A fetch that has missed a change waits until the next one. A copy shows that, because it finds the log as it is now. */
+export function repeatWaitingFetches(to: number): Action {
+  return (cluster, step) => {
+    const { stage, network } = cluster
+    const sentUs = stage.nowUs
+    for (const call of [...network.calls]) {
+      const { client, server, api, version } = call.request
+      if (client !== CLIENT || server !== to || api !== apis.fetch) continue
+      const body = call.request.body as FetchRequest
+      // Nothing wakes a fetch whose consumer could now be redirected.
+      if (body.maxWaitMs !== LONG_WAIT_MS || body.rackId !== '') continue
+      step.say(`a second consumer sends the same fetch as one that still waits at broker ${to}`)
+      cluster.request({ to, api: apis.fetch, version, body: { ...body, maxWaitMs: 0 } }, (response) => {
+        const found = resultsOf(response).find(
+          ({ errorCode: code, records }) => code !== errorCode.NONE || (body.minBytes === 1 && records?.length),
+        )
+        if (found === undefined) return
+        stage.after(PROMPT_MS * 1000, () =>
+          ensure(
+            !network.calls.has(call) || stage.clock.quietSinceUs(to, LOCAL) >= sentUs,
+            `the copy gets ${found.errorCode === errorCode.NONE ? 'records' : errorName(found.errorCode)}, but the first fetch still waits`,
+            'a fetch notices what has changed while it was reading',
+          ),
+        )
+      })
+    }
+    return 2 * PROMPT_MS
+  }
+}
+
+function pickInBacklog({ replica, index: partition }: Target, step: Step) {
+  const { startOffset, highWatermark, leaderEpoch, transactions } = replica!
+  const aborted = transactions.filter(({ isAborted, firstOffset }) => isAborted && firstOffset >= startOffset)
+  const fetchOffset = step.pick([
+    ...aborted.map((one) => one.firstOffset),
+    step.integer(startOffset, highWatermark - 1),
+  ])!
+  return { partition, fetchOffset, lastFetchedEpoch: -1, currentLeaderEpoch: step.pick([leaderEpoch, -1])! }
+}
+
+function pickPosition(target: Target, step: Step, version: number) {
   const { replica, index: partition } = target
   const { startOffset = 0, highWatermark = 0, endOffset = 0, leaderEpoch = 0 } = replica ?? {}
   const inLog = [startOffset, highWatermark, step.integer(startOffset, endOffset)]

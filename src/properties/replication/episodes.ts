@@ -1,16 +1,19 @@
 /** Commands of several steps. Single steps seldom make a fault last just long enough for something to happen behind it. */
 
+import { FULL_DISK_LOOK_US } from '../../broker/replication/full-replicas.ts'
 import { without } from '../../sim/model/metadata/node-lists.ts'
 import type { Command, Step } from '../harness/stateful.ts'
 import { askForOffset, deleteRecords, produce, transact } from './clients.ts'
 import type { Action, Cluster } from './cluster.ts'
-import { consume } from './consumers.ts'
+import { consume, consumeBacklog, repeatWaitingFetches } from './consumers.ts'
 import { fenceBroker, unfenceBroker } from './decisions.ts'
 import {
   closeConnection,
+  delayDisk,
   deliverAbandoned,
   disturbDisk,
   endProcessOf,
+  fillOrFreeDisk,
   holdOneResponse,
   holdTraffic,
   releaseTraffic,
@@ -18,6 +21,9 @@ import {
 } from './faults.ts'
 import type { Traffic } from './network.ts'
 import { BACKOFF_MS, FETCH_WAIT_MS, TIMEOUT_MS } from './setup.ts'
+
+/** Outlasts a few actions. */
+const SLOW_DISK_MS = 60
 
 const cuts: readonly (readonly Traffic[])[] = [
   ['requests to leaders', 'responses from leaders'],
@@ -118,6 +124,28 @@ export function overtaking(weight: number, meanwhile: readonly Action[]): Comman
     yield* seriesOf(meanwhile, step, 2)
     if (holds.length === 0) yield pause(FETCH_WAIT_MS)
     for (const [id, traffic] of holds) yield releaseTraffic(id, traffic)
+  })
+}
+
+/** A request is certain to wait for the disk, while some of these actions change the log or the leadership under it. */
+export function slowDisk(weight: number, meanwhile: readonly Action[]): Command<Cluster> {
+  return episode(weight, function* ({ controller }, step) {
+    const { leader } = step.pick(controller.partitions)!
+    if (leader < 0) return
+    yield* seriesOf([transact, transact, produce], step, 3)
+    if (step.oneIn(5)) yield* [delayDisk(leader, 'sync', SLOW_DISK_MS), deleteRecords]
+    else yield* [delayDisk(leader, 'read', SLOW_DISK_MS), consumeBacklog(leader), consumeBacklog(leader)]
+    yield* seriesOf(meanwhile, step, 3)
+    yield* [pause(SLOW_DISK_MS), repeatWaitingFetches(leader)]
+  })
+}
+
+/** A disk stays full until its broker has told the controller, which it must do again afterwards. */
+export function fullDisk(weight: number, meanwhile: readonly Action[]): Command<Cluster> {
+  return episode(weight, function* (_, step) {
+    yield* [fillOrFreeDisk, produce, produce, pause(FULL_DISK_LOOK_US / 1000)]
+    yield* seriesOf(meanwhile, step, 2)
+    yield fillOrFreeDisk
   })
 }
 

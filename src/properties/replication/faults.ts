@@ -164,6 +164,20 @@ export const fillOrFreeDisk: Action = (cluster, step) => {
   disk.othersBytes = full === undefined ? DISK_BYTES - disk.usedBytes : 0
 }
 
+/** Delays the next operation of this kind on a broker's logs, or the one after it. */
+export function delayDisk(id: number, kind: DiskOperationKind, ms: number): Action {
+  return ({ stage }, step) => {
+    const verdict: DiskVerdict = { kind: 'delay', us: ms * 1000 }
+    let skips = Number(step.oneIn(3))
+    step.say(
+      `a fault is prepared on broker ${id}: ${diskFaultInWords(verdict, `the ${skips > 0 ? 'second ' : ''}next ${kind}`)}`,
+    )
+    stage.machines.node(id).disk.injector = (operation) =>
+      operation.kind === kind && skips-- === 0 ? verdict : undefined
+    return 0
+  }
+}
+
 /** Disturbs one of the next few operations of one of these kinds. */
 export function disturbDisk(...kinds: readonly DiskOperationKind[]): Action {
   return (cluster, step) => {

@@ -2,6 +2,7 @@
 
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
+import { FULL_DIRECTORY } from '../../protocol/uuid.ts'
 import { asProblem } from '../../sim/invariants/invariant.ts'
 import { catchUpOutcome } from '../../sim/invariants/progress/replicas-catch-up.ts'
 import { configRecord } from '../fixtures/observed-cluster.ts'
@@ -92,6 +93,7 @@ function* problemsOf(cluster: Cluster): Generator<string> {
       const { highWatermark, startOffset = -1, leaderEpoch } = leader.log!.replicaAt(id) ?? {}
       const where = `${name} on broker ${id}`
       if (!model.metadata.isAvailable(partition, id)) yield `the controller does not know the directory of ${where}`
+      if (partition.directories[partition.replicas.indexOf(id)] === FULL_DIRECTORY) yield `${where} is marked as full`
       if (leaderEpoch !== partition.leaderEpoch) yield `${where} is in epoch ${leaderEpoch}`
       if (highWatermark !== leader.endOffset)
         yield `${where} has the high watermark ${highWatermark}, not ${leader.endOffset}`

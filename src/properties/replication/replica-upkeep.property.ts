@@ -3,7 +3,7 @@ import * as clients from './clients.ts'
 import { command } from './cluster.ts'
 import * as consumers from './consumers.ts'
 import * as decisions from './decisions.ts'
-import { absence, deposal } from './episodes.ts'
+import { absence, deposal, fullDisk } from './episodes.ts'
 import * as faults from './faults.ts'
 import { onCluster } from './on-cluster.ts'
 import { setups } from './setup.ts'
@@ -52,6 +52,7 @@ export const property = onCluster({
       decisions.throttle,
       clients.produce,
     ]),
+    fullDisk: fullDisk(0.5, [clients.produce, decisions.elect, decisions.replaceController]),
     produce: command(10, clients.produce),
     transact: command(1, clients.transact),
     deleteRecords: command(3, clients.deleteRecords),

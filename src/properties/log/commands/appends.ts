@@ -19,13 +19,23 @@ import { drawBatch, markerOf, nextOf, OF_VERSION_2, TRANSACTIONAL } from './batc
 export const append = onLog('changes', (target, step) => {
   const { machine } = target
   for (let count = step.pick([1, 1, 2, 3])!; count > 0 && machine.isServing; count--)
-    step.part(() => appendOne(target, step))
+    step.part(() => appendOne(target, step, step.pick([0, 1, 1, 2, 3])!))
   if (machine.isServing && step.oneIn(3)) commitAll(target, step)
 })
 
-function appendOne(target: Target, step: Step): void {
+/** The transactions of two producers begin and end within each other, or right after each other. */
+export const interleaveTransactions = onLog('changes', (target, step) => {
+  for (let count = step.integer(4, 9); count > 0 && target.machine.isServing; count--)
+    step.part(() => {
+      const producerId = step.pick(TRANSACTIONAL)!
+      const isOpen = target.replica.producers.get(producerId)?.openTransaction !== undefined
+      if (isOpen && !step.oneIn(4)) appendMarkers(target, step, [producerId])
+      else appendOne(target, step, producerId)
+    })
+})
+
+function appendOne(target: Target, step: Step, producerId: number): void {
   const { machine, held, replica } = target
-  const producerId = step.pick([0, 1, 1, 2, 3])!
   const known = replica.producers.get(producerId)
   const { bytes, text } = drawBatch(step, nextOf(producerId, known), machine.nowMs)
   // The cleaner of a leader keeps the first batch of each epoch.

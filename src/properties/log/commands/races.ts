@@ -5,10 +5,10 @@ import type { Step } from '../../harness/stateful.ts'
 import { progressInWords } from '../../harness/words.ts'
 import type { Run } from '../log-command.ts'
 import type { LogMachine } from '../log-machine.ts'
-import { append, commitEverything } from './appends.ts'
+import { append, commitEverything, interleaveTransactions } from './appends.ts'
 import { beginAgain, changeRole, configure, deleteRecords, flush, recreateTopic, truncate } from './changes.ts'
 import { fillDisk, freeDisk, pass, restart } from './faults.ts'
-import { fetch } from './reads.ts'
+import { fetch, fetchAsFollower, fetchToAborted } from './reads.ts'
 import { search } from './searches.ts'
 
 const crash: Run = (machine, step) => {
@@ -65,6 +65,21 @@ export const raceRead: Run = async (machine, step) => {
   await step.part(() => step.pick([fetch, search])!(machine, step))
   for (let left = step.integer(1, 3); left > 0; left--) await step.part(() => step.pick(OVERTAKERS)!(machine, step))
   await step.part(() => pass(machine, step))
+}
+
+/** The end of the log is replaced while a read waits for the disk, or for the transaction index. */
+export const raceTruncation: Run = async (machine, step) => {
+  const reading = step.oneIn(2)
+    ? [append, fetchAsFollower]
+    : [interleaveTransactions, commitEverything, interleaveTransactions, fetch]
+  for (const run of [...reading, truncate, append, pass]) await step.part(() => run(machine, step))
+}
+
+/** Reads end at aborted transactions, whose index may have been cut or rebuilt. */
+export const readAborted: Run = async (machine, step) => {
+  await step.part(() => interleaveTransactions(machine, step))
+  if (step.oneIn(2)) await step.part(() => step.pick([truncate, truncate, restart])!(machine, step))
+  for (const run of [commitEverything, fetchToAborted]) await step.part(() => run(machine, step))
 }
 
 /** A change finds the disk full, while the log has records and a leader epoch to flush. */

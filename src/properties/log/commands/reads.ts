@@ -1,5 +1,7 @@
 /** Reads and searches, which run beside whatever else happens to the log. */
 
+import { type LogRead, segmentOf } from '../../../broker/log/segments/log-read.ts'
+import { batchLastOffset } from '../../../protocol/record-batch.ts'
 import { Chooser } from '../../../sim/draws/chooser.ts'
 import { Batch, sameBatch } from '../../../sim/facts/batch.ts'
 import { segmentsOn } from '../../../sim/facts/log-files.ts'
@@ -9,6 +11,7 @@ import { checkQueries } from '../../../sim/invariants/disk/restored/queries.ts'
 import { readCommitted } from '../../../sim/invariants/transactions/read-committed.ts'
 import type { FactOf } from '../../../sim/model/facts.ts'
 import { offsetRange } from '../../../sim/story/narration.ts'
+import { BufferPool } from '../../../world/buffer-pool.ts'
 import type { DiskError } from '../../../world/disk.ts'
 import { ensure } from '../../harness/property.ts'
 import { ensureOutcome, onLog, type Run, type Target } from '../log-command.ts'
@@ -42,23 +45,65 @@ export const query: Run = async (machine, step) => {
   await machine.pass(1)
 }
 
-/** A fetch of committed records, as a broker serves it: the records first, and then their aborted transactions. */
 export const fetch = onLog('reads', (target, step) => {
-  const { machine, held, log, replica } = target
+  const { held, log } = target
   const upTo = log.lastStableOffset(held.highWatermark)
   if (upTo <= log.startOffset) return
-  const aborted = step.pick(
-    replica.transactions.filter(
-      ({ isAborted, firstOffset }) =>
-        isAborted && firstOffset >= Math.max(log.startOffset, log.cleanedTo) && firstOffset < upTo,
-    ),
-  )
-  const offset = aborted?.firstOffset ?? step.integer(log.startOffset, upTo - 1)
+  const offset = step.pick(abortedBelow(target, upTo))?.firstOffset ?? step.integer(log.startOffset, upTo - 1)
   const delayMs = step.pick([0, 20, 100, 200])!
   step.say(
     `a read_committed consumer fetches ${offsetRange(offset, upTo)}${delayMs > 0 ? `, and the disk takes ${delayMs} ms` : ''}`,
   )
-  if (delayMs > 0) slowRead(target, delayMs)
+  if (delayMs > 0) slowRead(target, delayMs, step.integer(0, 1))
+  fetchCommitted(target, { offset, upTo, maxBytes: step.pick([1000, 1])! })
+})
+
+/** An aborted transaction has only its first batch in each of these fetches, as their last one. */
+export const fetchToAborted = onLog('reads', (target, step) => {
+  const { held, log, replica } = target
+  for (const { firstOffset } of abortedBelow(target, log.lastStableOffset(held.highWatermark)).slice(-4)) {
+    const upTo = replica.batchAt(firstOffset)!.header.lastOffset + 1
+    const offset = Math.max(
+      log.startOffset,
+      segmentOf(log.segments, firstOffset).baseOffset,
+      firstOffset - step.pick([0, 1, 4])!,
+    )
+    step.say(`a read_committed consumer fetches ${offsetRange(offset, upTo)}`)
+    fetchCommitted(target, { offset, upTo, maxBytes: 10_000 })
+  }
+})
+
+/** A follower reads uncommitted batches, which may be truncated and replaced before the disk has responded. */
+export const fetchAsFollower = onLog('changes', (target, step) => {
+  const { machine, held, log, replica } = target
+  const offset = step.pick(replica.batchesFrom(held.highWatermark))?.header.baseOffset
+  if (offset === undefined || offset < log.startOffset) return
+  const upTo = log.endOffset
+  step.say(`a follower fetches ${offsetRange(offset, upTo)}, and the disk takes 100 ms`)
+  slowRead(target, 100, Number(step.oneIn(3)))
+  const isUntouched = watch(target)
+  const { cuts } = log
+  const onRead = machine.process.once('a read', (error: DiskError | undefined, records: Uint8Array) => {
+    if (error !== undefined) checkError(target, error, isUntouched())
+    // After a truncation, the follower's leader epoch is outdated, and it ignores the batches.
+    else if (log.cuts === cuts && !held.isTruncating && held.role !== 'none' && offset >= log.startOffset)
+      checkRecords(target, records, offset, upTo)
+  })
+  const buffers = new BufferPool({ idleBytesMax: 0 })
+  log.read({ offset, upTo, maxBytes: step.pick([1000, 1])!, atLeastOne: true, buffers }, onRead)
+})
+
+function abortedBelow({ log, replica }: Target, upTo: number) {
+  const from = Math.max(log.startOffset, log.cleanedTo)
+  return replica.transactions.filter(
+    ({ isAborted, firstOffset }) => isAborted && firstOffset >= from && firstOffset < upTo,
+  )
+}
+
+/** A fetch of committed records, as a broker serves it: the records first, and then their aborted transactions. */
+function fetchCommitted(target: Target, read: Pick<LogRead, 'offset' | 'upTo' | 'maxBytes'>): void {
+  const { machine, held, log, replica } = target
+  const { offset, upTo } = read
   const isUntouched = watch(target)
   const isRewritten = log.watchRewrites(offset)
   const hasEnded = (error: DiskError | undefined) => {
@@ -68,9 +113,10 @@ export const fetch = onLog('reads', (target, step) => {
   const onRead = machine.process.once('a read', (error: DiskError | undefined, records: Uint8Array) => {
     if (hasEnded(error)) return
     checkRecords(target, records, offset, upTo)
+    if (records.length === 0) return
     log.abortedTransactions(
       offset,
-      upTo,
+      batchLastOffset(batchesOf(records).at(-1)!, 0) + 1,
       machine.process.once('a search', (error, aborted) => {
         if (hasEnded(error)) return
         if (isRewritten())
@@ -83,8 +129,8 @@ export const fetch = onLog('reads', (target, step) => {
       }),
     )
   })
-  log.read({ offset, upTo, maxBytes: step.pick([1000, 1])!, atLeastOne: true }, onRead)
-})
+  log.read({ atLeastOne: true, ...read }, onRead)
+}
 
 /** Whatever has happened during the read, it returns appended batches of its range, and skips none that still exists. */
 function checkRecords({ replica }: Target, records: Uint8Array, offset: number, upTo: number): void {

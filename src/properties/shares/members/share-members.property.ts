@@ -201,7 +201,8 @@ function heartbeat(broker: ShareBroker, memberId: string, memberEpoch: number, f
 
 function fallSilent(broker: ShareBroker, step: Step): void {
   if (!groupOf(broker)?.members.size) return
-  withOutage(SESSION_MS, () => step.say('all members fall silent'))(broker, step)
+  // The longer outage also fails the retries of the members' removal.
+  withOutage(step.pick([SESSION_MS, 3.5 * SESSION_MS])!, () => step.say('all members fall silent'))(broker, step)
   step.say('all faults end, and a session passes')
   broker.heal()
   broker.pass(SESSION_MS)
