@@ -158,6 +158,7 @@ export class StandInLog {
   truncate(endOffset: number): void {
     this.batches.length = firstBatchFrom(this.batches, endOffset)
     this.endOffset = endOffset
+    this.epochs.truncateFromEnd(endOffset)
     this.producers.restore([])
     for (const batch of this.batches) this.#remember(batch, 0)
     this.#host.trace({ type: 'LogTruncated', partition: this.directory, endOffset })
@@ -166,6 +167,7 @@ export class StandInLog {
   moveStart(startOffset: number): void {
     if (startOffset <= this.startOffset) return
     this.startOffset = startOffset
+    this.epochs.truncateFromStart(startOffset)
     this.#host.trace({ type: 'LogStartMoved', partition: this.directory, startOffset })
   }
 
@@ -190,7 +192,7 @@ export class StandInLog {
 
   lastStableOffset(highWatermark: number): number {
     const open = this.replica.transactions.find(({ markerOffset }) => markerOffset >= highWatermark)
-    return Math.min(highWatermark, open?.firstOffset ?? Infinity)
+    return Math.min(highWatermark, Math.max(this.startOffset, open?.firstOffset ?? Infinity))
   }
 
   #read(what: string, done: (error: DiskError | undefined) => void): void {

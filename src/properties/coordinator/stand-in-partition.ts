@@ -52,7 +52,7 @@ export class StandInPartition {
   /** The disk is full for `failingAppends` appends, after it has taken `appendsBeforeFailure` more. */
   failingAppends = 0
   appendsBeforeFailure = 0
-  #endAtElection = 0
+  #epochStart = 0
   readonly #host: Host
 
   constructor(host: Host, topic: string, topicId: Uuid, index: number) {
@@ -74,7 +74,7 @@ export class StandInPartition {
   }
 
   get isHighWatermarkLagging(): boolean {
-    return this.highWatermark < this.#endAtElection
+    return this.highWatermark < this.#epochStart
   }
 
   /** Whether the high watermark can rise. */
@@ -88,6 +88,7 @@ export class StandInPartition {
   }
 
   readableEnd(reader: Reader): number {
+    if (reader === 'replica') return this.log.endOffset
     return reader === 'committed' ? this.log.lastStableOffset(this.highWatermark) : this.highWatermark
   }
 
@@ -100,7 +101,6 @@ export class StandInPartition {
     if (leader !== NODE) this.ledSince = -1
     else if (!this.isLeader) {
       this.ledSince = leaderEpoch
-      this.#endAtElection = this.log.endOffset
       this.#replicate(this.log.endOffset)
     }
     if (leaderEpoch > this.leaderEpoch) this.#become(this.isLeader ? 'leader' : 'follower', leaderEpoch)
@@ -188,6 +188,7 @@ export class StandInPartition {
   #become(role: ReplicaRole, leaderEpoch: number): void {
     const { name: partition, topicId, highWatermark } = this
     this.leaderEpoch = leaderEpoch
+    this.#epochStart = role === 'leader' ? this.log.endOffset : 0
     if (role === 'leader') this.log.epochs.assign(leaderEpoch, this.log.endOffset)
     this.#host.trace({ type: 'ReplicaRoleChanged', partition, topicId, role, leaderEpoch, highWatermark })
     this.log.replica ??= this.#host.node.replicas.get(partition)!

@@ -7,12 +7,14 @@ import { NODE, type PartitionHost, StandInPartition } from './stand-in-partition
 
 export class StandInPartitions {
   all: StandInPartition[] = []
+  readonly #image: MetadataImage
   readonly #host: PartitionHost
   readonly #changed = new Set<StandInPartition>()
   readonly #watchers = new Map<string, (partition: StandInPartition) => void>()
   #watcherOfAll: ((partition: StandInPartition) => void) | undefined
 
   constructor(image: MetadataImage, host: PartitionHost) {
+    this.#image = image
     this.#host = host
     const changed = (partition: StandInPartition) => this.#changed.add(partition)
     const around = { ...host, changed, completeWaiting: () => this.completeWaiting() }
@@ -37,8 +39,9 @@ export class StandInPartitions {
 
   led(topic: string, index: number): StandInPartition | ErrorCode {
     const partition = this.get(topic, index)
-    if (partition === undefined) return errorCode.UNKNOWN_TOPIC_OR_PARTITION
-    return partition.isLeader ? partition : errorCode.NOT_LEADER_OR_FOLLOWER
+    if (partition?.isLeader) return partition
+    const exists = this.#image.topic(topic)?.partitions[index] !== undefined
+    return exists ? errorCode.NOT_LEADER_OR_FOLLOWER : errorCode.UNKNOWN_TOPIC_OR_PARTITION
   }
 
   watchAll(changed: (partition: StandInPartition) => void): void {
