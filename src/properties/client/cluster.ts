@@ -16,6 +16,7 @@ import { ScriptedLog } from '../fixtures/scripted-log.ts'
 import { JudgedCluster } from '../harness/invariants.ts'
 import { type Context, ensure } from '../harness/property.ts'
 import { type ApiKey, type Arrival, addressOf, Brokers, type Handlers, NODES } from './brokers.ts'
+import { checkDefaults } from './defaults.ts'
 
 /** The longest delay of a request. It outlasts every timeout of the client. */
 export const DELAY_MS_MAX = 3500
@@ -55,6 +56,7 @@ export class Cluster {
 
   /** `unfit` are the invariants whose model does not describe what the application does. */
   constructor(seed: number, { rules, note }: Pick<Context, 'rules' | 'note'>, unfit: readonly object[] = []) {
+    checkDefaults()
     this.#judged = new JudgedCluster({ invariants: Object.values(invariants).filter((one) => !unfit.includes(one)) })
     const machines = createSimulatedMachines({
       seed,

@@ -1,6 +1,8 @@
 /** The four places of a topic's setting (KIP-226), while an operator changes them and the broker restarts with another file. */
 
 import fc from 'fast-check'
+import { brokerSetting } from '../../broker/config/broker-settings.ts'
+import { settingText } from '../../broker/config/setting.ts'
 import { topicSettings } from '../../broker/config/topic-settings.ts'
 import { apis } from '../../protocol/apis.ts'
 import { CONFIG_OPERATION, CONFIG_RESOURCE } from '../../protocol/constants.ts'
@@ -147,9 +149,9 @@ async function check(system: System, names: readonly string[]): Promise<void> {
 }
 
 async function checkDefaults(system: System): Promise<void> {
-  const described = await describeConfigs(system.node, OF_BROKER, Object.keys(brokerDefaults))
   for (const [name, value] of Object.entries(brokerDefaults)) {
-    ensureSame(`the default of ${name}`, described.get(name)?.value, String(value))
+    const setting = brokerSetting(name)!
+    ensureSame(`the default of ${name}`, settingText(setting, setting.default), String(value))
   }
   await check(system, Object.keys(table))
 }
