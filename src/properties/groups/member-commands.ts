@@ -22,6 +22,7 @@ const changes: readonly Partial<Subscription>[] = [
   { oddity: 'a custom assignor' },
   { oddity: 'malformed metadata' },
 ]
+const changesOfTopics = changes.filter(({ topics }) => topics !== undefined)
 
 /** The fields that a faulty or foreign client may send instead. */
 function mistakes({ members }: GroupScene, step: Step): readonly (readonly [string, unknown])[] {
@@ -66,6 +67,41 @@ function start(scene: GroupScene, step: Step): void {
   scene.start(step, step.pick([null, null, null, 'i', 'j']) ?? null, subscription)
 }
 
+function poll(member: Member, step: Step): void {
+  step.say(`${member.profile.name} polls`)
+  member.poll()
+}
+
+function pollAll(scene: GroupScene, step: Step, times: number): void {
+  step.say(`all members poll ${['once', 'twice', 'three times'][times - 1]}`)
+  for (let round = 0; round < times; round++) scene.pollAll(5)
+}
+
+function subscribe(member: Member, step: Step, choices: typeof changes): void {
+  const change = step.pick(choices)!
+  step.say(`${member.profile.name} changes its configuration: ${subscriptionInWords(change)}`)
+  member.subscribe({ ...member.subscription, ...change })
+  if (member.isReady && step.oneIn(2)) member.heartbeat()
+}
+
+/** A rebalance advances by single requests, and members change their topics between any two of them. */
+function changeDuringRebalance(scene: GroupScene, step: Step): void {
+  const resubscribe = (member: Member) => subscribe(member, step, changesOfTopics)
+  const heartbeat = (member: Member) => {
+    step.say(`${member.profile.name} sends only a heartbeat`)
+    member.heartbeat()
+  }
+  step.part(() => pollAll(scene, step, 2))
+  step.part(() => start(scene, step))
+  step.part(() => pollAll(scene, step, 1))
+  for (let left = step.integer(2, 6); left > 0; left--)
+    step.part(() => {
+      const member = step.pick(scene.running.filter(({ isReady }) => isReady))
+      if (member !== undefined) step.pick([poll, poll, heartbeat, resubscribe, resubscribe])!(member, step)
+      scene.broker.pass(1)
+    })
+}
+
 /** Later steps would often repair a wrong assignment, so some cases are judged before their end too. */
 function settle(scene: GroupScene, step: Step): void {
   step.say('the faults end, and the members poll until the group is stable')
@@ -83,29 +119,15 @@ function redeploy(scene: GroupScene, step: Step): void {
   step.say(`${name} ${crashes ? 'crashes' : 'closes'}, and the next consumer replaces it with another subscription`)
   if (!crashes) member.leave(false)
   member.hasEnded = true
-  const change = step.pick(step.oneIn(2) ? changes : changes.filter(({ topics }) => topics !== undefined))
+  const change = step.pick(step.oneIn(2) ? changes : changesOfTopics)
   scene.start(step, instanceId, { ...member.subscription, ...change })
   step.part(() => settle(scene, step))
 }
 
 export const memberCommands: Commands<GroupScene> = {
   start: { weight: 6, run: start },
-  poll: ofMember(
-    14,
-    (member, step) => {
-      step.say(`${member.profile.name} polls`)
-      member.poll()
-    },
-    true,
-  ),
-  pollAll: {
-    weight: 8,
-    run(scene, step) {
-      const times = step.integer(1, 3)
-      step.say(`all members poll ${['once', 'twice', 'three times'][times - 1]}`)
-      for (let round = 0; round < times; round++) scene.pollAll(5)
-    },
-  },
+  poll: ofMember(14, poll, true),
+  pollAll: { weight: 8, run: (scene, step) => pollAll(scene, step, step.integer(1, 3)) },
   process: {
     weight: 3,
     run({ members, broker }, step) {
@@ -122,12 +144,7 @@ export const memberCommands: Commands<GroupScene> = {
     step.say(`${member.profile.name} loses the response to its ${member.isReady ? 'next' : 'pending'} request`)
     member.loseResponse()
   }),
-  subscribe: ofMember(4, (member, step) => {
-    const change = step.pick(changes)!
-    step.say(`${member.profile.name} changes its configuration: ${subscriptionInWords(change)}`)
-    member.subscribe({ ...member.subscription, ...change })
-    if (member.isReady && step.oneIn(2)) member.heartbeat()
-  }),
+  subscribe: ofMember(3, (member, step) => subscribe(member, step, changes)),
   end: ofMember(5, (member, step, scene) => {
     const { name, instanceId } = member.profile
     const how = step.pick(
@@ -141,6 +158,7 @@ export const memberCommands: Commands<GroupScene> = {
     scene.start(step, instanceId, step.oneIn(2) ? changed : member.subscription)
   }),
   redeploy: { weight: 2, run: redeploy },
+  changeDuringRebalance: { weight: 2.5, run: changeDuringRebalance },
   settle: { weight: 0.7, run: settle },
   repeat: {
     weight: 6,

@@ -36,6 +36,7 @@ export const property = onCluster({
     overtaking: overtaking(1, [decisions.bumpLeaderEpoch, decisions.elect, decisions.replaceTopic]),
     slowDisk: slowDisk(4, [
       decisions.bumpLeaderEpoch,
+      decisions.bumpLeaderEpoch,
       decisions.elect,
       clients.produce,
       clients.deleteRecords,

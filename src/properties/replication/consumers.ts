@@ -18,32 +18,45 @@ const LONG_WAIT_MS = 600
 const PROMPT_MS = 6
 
 export const consume: Action = (cluster, step) =>
-  fetch(cluster, step, { targets: pickTargets(cluster, step), maxWaitMs: step.pick([0, 60, 200])!, pickPosition })
+  fetch(cluster, step, {
+    targets: pickTargets(cluster, step),
+    maxWaitMs: step.pick([0, 60, 200])!,
+    minBytes: step.pick([1, 1, 0, 70, 200, 900])!,
+    pickPosition,
+  })
 
-/** A consumer that is behind, so that its fetch reads from the disk. */
+/** A consumer that is behind, so that its fetch reads from the disk. It may find too little, and go on waiting. */
 export function consumeBacklog(to: number): Action {
   return (cluster, step) => {
     const hasBacklog = ({ replica }: Target) =>
       replica?.role === 'leader' && replica.startOffset < replica.highWatermark
     const targets = step.some(targetsAt(cluster, to).filter(hasBacklog), step.integer(1, 2))
-    fetch(cluster, step, { targets, maxWaitMs: LONG_WAIT_MS, pickPosition: pickInBacklog })
+    fetch(cluster, step, {
+      targets,
+      maxWaitMs: LONG_WAIT_MS,
+      minBytes: step.pick([1, 900])!,
+      pickPosition: pickInBacklog,
+    })
   }
 }
+
+type Position = ReturnType<typeof pickPosition>
 
 interface Fetching {
   readonly targets: readonly Target[]
   readonly maxWaitMs: number
+  readonly minBytes: number
   readonly pickPosition: typeof pickPosition
 }
 
-function fetch(cluster: Cluster, step: Step, { targets, maxWaitMs, pickPosition }: Fetching): void {
+function fetch(cluster: Cluster, step: Step, { targets, maxWaitMs, minBytes, pickPosition }: Fetching): void {
   const { stage } = cluster
   if (targets.length === 0) return
   const version = step.pick([18, 12, 18, 10])!
   const partitionMaxBytes = step.pick([1000, 1, 160])!
   const limits = {
     maxWaitMs,
-    minBytes: step.pick([1, 1, 0, 70, 200, 900])!,
+    minBytes,
     maxBytes: step.pick([1000, 1000, 1, 160])!,
     isolationLevel: Number(!step.oneIn(3)),
     rackId: version > 10 && step.oneIn(3) ? step.pick(['west', 'east'])! : '',
@@ -63,16 +76,12 @@ function fetch(cluster: Cluster, step: Step, { targets, maxWaitMs, pickPosition 
   cluster.request({ to: targets[0]!.to, api: apis.fetch, version, body: { ...limits, topics } }, (response) => {
     const results = resultsOf(response)
     ensure(results.length === targets.length, `a fetch of ${targets.length} partitions has ${results.length} results`)
+    checkStarts(topics, response)
     let bytes = 0
-    for (const [at, { records, abortedTransactions, preferredReadReplica, logStartOffset }] of results.entries()) {
+    for (const { records, abortedTransactions, preferredReadReplica } of results) {
       if (preferredReadReplica >= 0) stage.context.reach('redirected consumer')
       if (abortedTransactions?.length) stage.context.reach('aborted records')
       if (!records?.length) continue
-      ensure(
-        logStartOffset <= offsets[at]!,
-        `a fetch from offset ${offsets[at]} returns records, and the log start offset ${logStartOffset}`,
-        'a fetch below the log start offset gets OFFSET_OUT_OF_RANGE',
-      )
       const most = Math.max(
         Math.min(partitionMaxBytes, limits.maxBytes - bytes),
         bytes === 0 ? batchBytes(records, 0) : 0,
@@ -94,6 +103,21 @@ function fetch(cluster: Cluster, step: Step, { targets, maxWaitMs, pickPosition 
       `a fetch returns early, although its logs have only ${stored} bytes`,
     )
   })
+}
+
+/** The log start offset may pass a fetch while it reads. */
+function checkStarts(topics: ReturnType<typeof byTopic<Position>>, { responses }: FetchResponse): void {
+  for (const { topic, topicId, partitions } of responses)
+    for (const { partitionIndex, records, logStartOffset } of partitions) {
+      const { fetchOffset } = topics
+        .find((one) => one.topic === topic || one.topicId === topicId)!
+        .partitions.find(({ partition }) => partition === partitionIndex)!
+      ensure(
+        !records?.length || logStartOffset <= fetchOffset,
+        `a fetch from offset ${fetchOffset} returns records, and the log start offset ${logStartOffset}`,
+        'a fetch below the log start offset gets OFFSET_OUT_OF_RANGE',
+      )
+    }
 }
 
 /** A fetch that has missed a change waits until the next one. A copy shows that, because it finds the log as it is now. */
@@ -133,7 +157,7 @@ function pickInBacklog({ replica, index: partition }: Target, step: Step) {
     ...aborted.map((one) => one.firstOffset),
     step.integer(startOffset, highWatermark - 1),
   ])!
-  return { partition, fetchOffset, lastFetchedEpoch: -1, currentLeaderEpoch: step.pick([leaderEpoch, -1])! }
+  return { partition, fetchOffset, lastFetchedEpoch: -1, currentLeaderEpoch: step.oneIn(4) ? -1 : leaderEpoch }
 }
 
 function pickPosition(target: Target, step: Step, version: number) {

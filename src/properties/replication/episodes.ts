@@ -46,6 +46,17 @@ export function absence(weight: number, meanwhile: readonly Action[]): Command<C
   })
 }
 
+/** Some requests of a broker arrive only after it has restarted, and after some of these actions. */
+export function lateFromFormerProcess(weight: number, meanwhile: readonly Action[]): Command<Cluster> {
+  return episode(weight, function* ({ ids }, step) {
+    const id = step.pick(ids)!
+    const traffic = step.oneIn(3) ? 'requests to the controller' : 'requests to leaders'
+    yield* [holdTraffic(id, traffic), produce, endProcessOf(id), startProcess]
+    yield* seriesOf(meanwhile, step, 2)
+    yield* repairs(step, releaseTraffic(id, traffic))
+  })
+}
+
 /** A follower falls behind, often below the log start. One of its responses arrives only after its retries and some of these actions. */
 export function catchUp(weight: number, meanwhile: readonly Action[]): Command<Cluster> {
   return episode(weight, function* ({ controller }, step) {
@@ -97,6 +108,7 @@ export function slowProposal(weight: number, meanwhile: readonly Action[]): Comm
     yield pause(FETCH_WAIT_MS)
     const setbacks = [fenceBroker(follower), holdTraffic(follower, 'requests to leaders'), closeConnection]
     for (const setback of setbacks) if (!step.oneIn(4)) yield setback
+    if (step.oneIn(3)) yield* [endProcessOf(follower), startProcess]
     if (step.oneIn(2)) yield pause(step.integer(TIMEOUT_MS, 3 * TIMEOUT_MS))
     yield* seriesOf(meanwhile, step, 1)
     yield releaseTraffic(leader, traffic)

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import * as clients from './clients.ts'
 import { command } from './cluster.ts'
 import * as decisions from './decisions.ts'
-import { absence, slowProposal } from './episodes.ts'
+import { absence, lateFromFormerProcess, slowProposal } from './episodes.ts'
 import * as faults from './faults.ts'
 import { onCluster } from './on-cluster.ts'
 import { setups } from './setup.ts'
@@ -32,6 +32,7 @@ export const property = onCluster({
   commands: {
     slowProposal: slowProposal(5, [clients.produce, faults.wait, decisions.bumpLeaderEpoch]),
     absence: absence(4, [clients.produce, clients.deleteRecords, faults.wait]),
+    lateFromFormerProcess: lateFromFormerProcess(1.5, [clients.produce, decisions.fence, decisions.unfence]),
     produce: command(5, clients.produce),
     deleteRecords: command(1.5, clients.deleteRecords),
     elect: command(0.7, decisions.elect),
