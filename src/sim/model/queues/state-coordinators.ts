@@ -6,6 +6,7 @@ import { errorCode } from '../../../protocol/errors.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import type { AtNode } from '../../facts/facts.ts'
 import type { Calm } from '../calm.ts'
+import { EVERYTHING, LOCAL } from '../clock.ts'
 import type { Cluster } from '../cluster.ts'
 import { DefaultMap } from '../default-map.ts'
 import { codesOf } from '../error-codes.ts'
@@ -155,6 +156,8 @@ export class StateCoordinators {
     const calmUs = calm.sinceUs({
       machines: (needsOthers ? nodes : [term.node]).map(({ id }) => id),
       leaders: [term.replica],
+      // In a property, the other replicas are stand-ins that the model does not know as nodes.
+      needs: needsOthers ? EVERYTHING : LOCAL,
       recoveryUs: isAlone ? 0 : timeoutUs + BACKOFF_US,
     })
     const knownUs = this.#model.node(node).imageEnd < term.node.recentImageEnd ? nowUs : 0
