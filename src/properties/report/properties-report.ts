@@ -5,10 +5,11 @@ import { causeId } from '../../search/ledger/cause.ts'
 import type { WithLedger } from '../../search/ledger/summary.ts'
 import type { Shard } from '../../search/shard.ts'
 import { mutantNames } from '../../sim/mutants/combined.ts'
+import { mutantNamed } from '../../sim/mutants/table.ts'
 import type { PlannedExtension } from '../../sim/plan/plan.ts'
 import type { Provenance } from '../../sim/report/chaos-report.ts'
 import { brokerName } from '../../sim/report/extension-counts.ts'
-import type { Guarantee } from '../harness/property.ts'
+import { type Guarantee, OWN_PART } from '../harness/property.ts'
 import { failuresOf, isOfMutant, type PropertyResult, type RoundFailure } from '../runner/result.ts'
 
 /** What the user has asked for. All shards of a search have the same. */
@@ -90,15 +91,18 @@ export function planArguments({ mutant, extension }: SearchChoice, quoted = (wor
 }
 
 /** The command that runs only the failed round, on any machine. A saved case needs its ledger instead. */
-export function repeatCommand(
-  { name, failure }: Pick<FailedResult, 'name' | 'failure'>,
-  { samsa, choice }: Pick<PropertiesReport, 'samsa' | 'choice'>,
-): string {
-  const { seed, mutant, isSaved } = failure
-  if (!isSaved)
-    return `${samsa} ${argumentsOf({ ...choice, selection: [name], seed, rounds: 1, timeMs: undefined, mutant })}`
-  const words = [name, '--rounds 1 --keep-going --state', asTyped(choice.state!), ...planArguments(choice, asTyped)]
-  return `${samsa} properties ${words.join(' ')}`
+export function repeatCommand(result: FailedResult, { samsa, choice }: PropertiesReport): string {
+  const { seed, mutant, isSaved } = result.failure
+  // The command refuses an extension that adds nothing to the selected properties.
+  const isBuiltIn = !result.isOfCluster && !result.parts.includes(OWN_PART) && (mutant === null || mutantNamed(mutant))
+  if (!isSaved) {
+    const extension = isBuiltIn ? undefined : choice.extension
+    const round = { selection: [result.name], seed, rounds: 1, timeMs: undefined, mutant, extension }
+    return `${samsa} ${argumentsOf({ ...choice, ...round })}`
+  }
+  const selection = isBuiltIn && choice.extension !== undefined ? choice.selection : [result.name]
+  const words = [...selection.map(asTyped), '--rounds 1 --keep-going --state', asTyped(choice.state!)]
+  return `${samsa} properties ${[...words, ...planArguments(choice, asTyped)].join(' ')}`
 }
 
 /** Such as `ordering, log-damage with the mutant NAME`. */

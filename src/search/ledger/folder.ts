@@ -14,6 +14,7 @@ import { decodeFile } from '../../real/file-start.ts'
 import { makeDirectories } from '../../real/make-directories.ts'
 import { systemCodeOf } from '../../real/system-errors.ts'
 import { type Check, isObject, problemOf } from '../../world/checks.ts'
+import { messageOf } from '../../world/message-of.ts'
 import { type Cause, causeId, shortHash } from './cause.ts'
 import { LedgerError } from './ledger-error.ts'
 import { FORMAT, type RunRecord, runRecord, type SavedCase, savedCase } from './records.ts'
@@ -138,8 +139,8 @@ async function read<T>(path: string, check: Check<T>): Promise<T> {
 function parsed(path: string, text: string): unknown {
   try {
     return JSON.parse(text)
-  } catch {
-    throw damaged(path, /^<{7}/m.test(text) ? 'it has a merge conflict' : 'it is not complete JSON')
+  } catch (error) {
+    throw damaged(path, /^<{7}/m.test(text) ? 'it has a merge conflict' : `it is not JSON (${messageOf(error)})`)
   }
 }
 

@@ -5,7 +5,7 @@ import { knownMutant } from '../../../src/cli/known-mutant.ts'
 import { failureCause } from '../../../src/properties/harness/failure-cause.ts'
 import { ensure, ensureFields, type Property } from '../../../src/properties/harness/property.ts'
 import { Trial } from '../../../src/properties/harness/trial.ts'
-import { shownOf } from '../../../src/properties/report/properties-report.ts'
+import { repeatCommand, shownOf } from '../../../src/properties/report/properties-report.ts'
 import { propertiesResult } from '../../../src/properties/report/search-result.ts'
 import { verdictLine } from '../../../src/properties/report/verdict.ts'
 import { explained } from '../../../src/properties/runner/explain.ts'
@@ -115,6 +115,15 @@ test('a run is incomplete if one of several planted bugs is not caught', async (
   const { report } = await keptGoing('x+z')
   expect(verdictLine(report)).toMatch(/^INCOMPLETE: .* 1 of the 2 planted bugs.* No failure was traced to z alone/)
   expect(verdictOf(propertiesResult(report))).toBe('incomplete')
+})
+
+test('the command that repeats a failure of a part names an extension only if the failure needs it', async () => {
+  const commandWith = async (mutant: string | null) => {
+    const report = reportOf(await searched({ pool: poolOf(1, failing), mutant }), { extension: { file: 'own.ts' } })
+    return repeatCommand(shownOf(report)[0]!, report).replace('samsa properties a --seed 1 --rounds 1', '')
+  }
+  const commands = await Promise.all([null, DENY, 'own'].map(commandWith))
+  expect(commands).toEqual(['', ` --mutant ${DENY}`, ' --mutant own --extension own.ts'])
 })
 
 test('mutants are combined in any order, unless one would undo the other', () => {

@@ -160,7 +160,7 @@ test('a folder with other files is refused, and stays as it is', async () => {
 })
 
 test.for([
-  ['is cut short', (text: string) => text.slice(0, 100), 'it is not complete JSON'],
+  ['is cut short', (text: string) => text.slice(0, 100), 'it is not JSON'],
   ['has a conflict', (text: string) => `<<<<<<< HEAD\n${text}`, 'it has a merge conflict'],
   ['has a wrong value', (text: string) => text.replace('"failures":1', '"failures":-1'), 'causes[0].failures must be'],
   ['is of another search', (text: string) => text.replace('"chaos"', '"chaos --twice"'), 'belongs to another search'],
