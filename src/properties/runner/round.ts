@@ -77,7 +77,7 @@ async function stepsToSave(trial: Trial, shrunk: Failure): Promise<RoundFailure[
 
 /**
  * The commands of a later build may make other steps of the saved choices, or may not know them at all. So another failure than the
- * saved one counts only if all of the saved lines were told first.
+ * saved one counts only if its story begins with all of the saved lines.
  */
 async function replaySteps(trial: Trial, saved: SavedCase): Promise<Found> {
   const nothing = { cases: 0, states: [] }

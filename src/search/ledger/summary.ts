@@ -1,6 +1,6 @@
 /** What the runs of one search have found together. It is plain data, and the field `ledger` of a result's JSON. */
 
-import { type Cause, causeId } from './cause.ts'
+import { type Cause, causeId, isSameCause } from './cause.ts'
 import type { SearchFolder } from './folder.ts'
 import type { Occurrence, ReplayOutcome, RunRecord, SavedCase } from './records.ts'
 import { seedCount } from './seed-ranges.ts'
@@ -96,7 +96,7 @@ function effortOf(runs: readonly RunRecord[]): Effort {
 
 function causeSummary(cause: Cause, { folder, runs, cases }: Contents, build: string): CauseSummary {
   const id = causeId(cause)
-  const isIt = (each: { readonly cause: Cause }) => causeId(each.cause) === id
+  const isIt = (each: { readonly cause: Cause }) => isSameCause(each.cause, cause)
   const entries = runs.flatMap((run) => run.causes.filter(isIt).map((entry) => ({ run, ...entry })))
   const first = entries.toSorted((a, b) => byTime(a.first, b.first))[0]!
   const last = entries.toSorted((a, b) => byTime(a.last, b.last)).at(-1)!
