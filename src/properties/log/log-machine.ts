@@ -21,6 +21,7 @@ import {
   snapshotsCoverDeletions,
 } from '../../sim/invariants/records/producers.ts'
 import { tombstonesWaitForReplicas } from '../../sim/invariants/replicas/tombstones.ts'
+import { noGuessedOutcomes } from '../../sim/invariants/transactions/damaged-markers.ts'
 import { fencing } from '../../sim/invariants/transactions/fencing.ts'
 import { truncatedTransactions } from '../../sim/invariants/transactions/read-committed.ts'
 import { EventKind } from '../../sim/loop/event-kinds.ts'
@@ -56,7 +57,8 @@ interface Trap {
 const invariants = [
   ...[...Object.values(ofDisks), ...Object.values(ofHousekeeping), logsAreCompacted, tombstonesWaitForReplicas],
   ...[acknowledgedRecordsSurvive, retention, deletionsLast],
-  ...[idempotence, monotoneEpochs, producerExpiry, snapshotsCoverDeletions, fencing, truncatedTransactions],
+  ...[idempotence, monotoneEpochs, producerExpiry, snapshotsCoverDeletions],
+  ...[fencing, truncatedTransactions, noGuessedOutcomes],
 ]
 
 const usualSettings: Settings = {
