@@ -35,12 +35,12 @@ jobs:
           key: ${{ env.CACHE }}-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: ${{ env.CACHE }}-
       - name: Add the committed ledger to that of earlier nights
-        run: npx --no-install samsa merge --state reports/nightly-ledger reports/ledger
+        run: node bin/samsa.js merge --state reports/nightly-ledger reports/ledger
       - name: Search
         # The steps below must still run if shrinking takes too long.
         timeout-minutes: 130
         run: >-
-          npx --no-install samsa ${{ matrix.product }} --state reports/nightly-ledger --keep-going ${{ matrix.limit }}
+          node bin/samsa.js ${{ matrix.product }} --state reports/nightly-ledger --keep-going ${{ matrix.limit }}
           --report reports/search
       - uses: actions/cache/save@v4
         if: always()
