@@ -28,8 +28,9 @@ export function addProperties(program: Command, argv: readonly string[], done: (
     )
     .option(
       '--seed <seed>',
-      'the seed of the first round; each further round takes the next (default: 1, or with --state a random one)',
+      'the seed of the first round; each further round takes the next; with --state, the default is a random one',
       integerIn(0, 2 ** 33),
+      1,
     )
     .addOption(mutantsOption('plant a known bug; stops at the first catch unless --rounds or --keep-going is given'))
     .option(
@@ -44,7 +45,8 @@ export function addProperties(program: Command, argv: readonly string[], done: (
   addOutputOptions(addLedgerOptions(command), 'a folder in reports/properties').action(
     async (selection: readonly string[], options: PropertiesOptions) => {
       const { properties } = await import('./properties.ts')
-      done(await properties(selection, options, provenanceOf(argv)))
+      const isSeedGiven = command.getOptionValueSource('seed') === 'cli'
+      done(await properties(selection, { ...options, isSeedGiven }, provenanceOf(argv)))
     },
   )
 }

@@ -25,7 +25,8 @@ export interface PropertiesOptions extends OutputOptions, ExtensionOptions, Ledg
   /** In seconds. */
   readonly time?: number
   readonly rounds?: number
-  readonly seed?: number
+  readonly seed: number
+  readonly isSeedGiven: boolean
   readonly mutant?: string
   readonly shrink: boolean
   readonly list?: boolean
@@ -44,7 +45,7 @@ export async function properties(
   const selected = selectedFor(options.mutant, own, selectedProperties(selection, availableProperties(own, isAlone)))
   if (options.list) return list(selected, options)
   checkLedgerOptions(options)
-  const { seed = 1, rounds, time, shard, jobs, shrink, state, keepGoing: keepsGoing } = options
+  const { seed, isSeedGiven, rounds, time, shard, jobs, shrink, state, keepGoing: keepsGoing } = options
   const mutant = options.mutant === undefined ? undefined : knownMutant(options.mutant, ownMutants(options))
   const timeMs = time === undefined ? undefined : time * 1000
   const extension = own && { file: own.file, isAlone, ...(mutant?.isDesign && { isOfDesign: true }) }
@@ -65,7 +66,6 @@ export async function properties(
   const outputs = prepareOutputs(options, { defaultReport, reportParts: FAILURE_FILES })
   printPlanted(choice.mutant, ownMutants(options))
   if (leftOut.length > 0) print(printable(`Not selected from ${own?.file}: ${leftOut.join(', ')}.`))
-  const isSeedGiven = options.seed !== undefined
   const report = await runSearch({
     choice,
     properties: selected,

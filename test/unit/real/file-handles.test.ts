@@ -52,7 +52,8 @@ describe('files beyond the number of handles', () => {
     for (const file of files) file.append([new Uint8Array(10)])
     for (const file of files) await synced(file)
     for (const file of files) await new Promise<void>((resolve) => file.read(0, new Uint8Array(1), () => resolve()))
-    expect(openPaths().length).toBeLessThanOrEqual(3)
+    // The sync that precedes a close may end after the requested one.
+    await expect.poll(() => openPaths().length).toBeLessThanOrEqual(3)
   })
 
   it('have a bounded number open while nothing is synced', ({ skip }) => {

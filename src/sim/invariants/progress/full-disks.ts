@@ -36,7 +36,7 @@ export const writableWithRoom = guarantee('L1 a partition is writable while enou
       const isStuck = [node.id, ...model.voters].some((id) => model.node(id).isOutOfSpace)
       if (model.isExcused('a full disk that stops a partition', isStuck)) return undefined
       const partition = model.metadata.nameOf(state)
-      const although = `nodes ${listed(withRoom)} are in sync and have room`
+      const although = `its in-sync replicas with room are ${listed(withRoom)}`
       return { message: `it has a full disk and still ${obstacle} ${partition}, although ${although}`, partition }
     })
   },

@@ -51,8 +51,11 @@ export const writingCommands: readonly WritingCommand[] = [
   { command: 'grade', args: [submission], isQuick: true, outputs: ['--csv', '--gradescope'] },
 ]
 
-/** These write files that users go on to change, or a broker's data. They replace none of those, not even what samsa wrote. */
+/** These write files that users go on to change, a broker's data, or a ledger. They refuse a folder with other files, or replace none. */
 export const neverReplacing = [
+  'properties --state',
+  'chaos --state',
+  'merge --state',
   'init --out',
   'course start <dir>',
   'course exam <dir>',
