@@ -133,7 +133,8 @@ class Surveyor {
   /** The damage at the current position, or undefined if the survey ends there. */
   async #damage(): Promise<Damage | undefined> {
     const position = this.#position
-    const header = readBatchHeader(await this.#read(position, BATCH_HEADER_BYTES), 0)
+    const bytes = await this.#read(position, BATCH_HEADER_BYTES)
+    const header = readBatchHeader(bytes, 0)
     const isFlushed = this.#offset < this.#survey.flushedEnd
     const ofSize = await this.#withOneWrongByte(header, isFlushed)
     if (ofSize !== undefined) return ofSize
@@ -142,7 +143,7 @@ class Surveyor {
     const next = await this.nextBatch()
     const ofLength = await this.#withWrongLength(header, (next?.position ?? this.#until) - position)
     if (ofLength !== undefined) return ofLength
-    const end = isFlushed ? next : await this.#endUnlessTorn(header, next)
+    const end = isFlushed ? next : await this.#endUnlessTorn(bytes, next)
     return end && unknownBatches(position, end.position, this.#offset, end.offset)
   }
 
@@ -150,11 +151,10 @@ class Surveyor {
    * The end of unflushed bytes that are wrong, unless a power loss explains them. That cuts a file short or leaves zeros in it. A valid
    * batch at the wrong offset may follow a gap whose marker was lost.
    */
-  async #endUnlessTorn(header: BatchHeader, next: SurveyEnd | undefined): Promise<SurveyEnd | undefined> {
+  async #endUnlessTorn(headerBytes: Uint8Array, next: SurveyEnd | undefined): Promise<SurveyEnd | undefined> {
+    const header = readBatchHeader(headerBytes, 0)
     const { baseOffset, recordCount, sizeBytes } = header
-    const lastDelta = new DataView((await this.#read(this.#position + BATCH_FIELD.lastOffsetDelta, 4)).buffer).getInt32(
-      0,
-    )
+    const lastDelta = new DataView(headerBytes.buffer).getInt32(BATCH_FIELD.lastOffsetDelta)
     // The last batch has no next one to show where it ends. Its header must then agree with its place or with itself.
     const isCounted = recordCount > 0 && lastDelta === recordCount - 1
     const own = { position: this.#position + sizeBytes, offset: this.#offset + (isCounted ? recordCount : 1) }
