@@ -17,7 +17,9 @@ test.for(properties)('$name tells a case in words, and telling it changes nothin
   }
   const [input] = fc.sample(property.inputs, { seed: 1, numRuns: 1 })
   const told = await runCase(listening, input, { rules: allRules, isTold: true })
-  expect(told).toEqual(await runCase(property, input, { rules: allRules, isTold: false }))
+  const untold = await runCase(property, input, { rules: allRules, isTold: false })
+  // The listener takes the lines that the outcome would have.
+  expect(told).toEqual({ ...untold, told: expect.any(Array) })
   expect(lines.length).toBeGreaterThan(0)
   // A line of the broker's log is quoted as it is.
   expect(lines.filter((line) => /\{"|\[object |undefined|NaN/.test(line) && !line.includes(' logs: '))).toEqual([])
