@@ -2,6 +2,7 @@
 
 import { existsSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { onlyThorough } from '../support/amount.ts'
 import { isWindows } from '../support/platform.ts'
 import { samsaInTests } from '../support/processes/samsa.ts'
 
@@ -33,7 +34,8 @@ test('the printed command repeats a failure, and replaces its earlier outputs', 
   expect(jsonIn('result.json')).toMatchObject({ rounds: 1, properties: [{ failure }] })
 })
 
-test('a failure of the whole cluster has a plan that samsa replay runs', async () => {
+test('a failure of the whole cluster has a plan that samsa replay runs', async ({ skip }) => {
+  skip(...onlyThorough)
   const mutant = ['--mutant', 'redpanda-3039-retry-not-recognised', '--time', '10m']
   const { code, stdout } = await run('properties', 'cluster-ordering', ...mutant, '--jobs', '1', '--report', 'report')
   expect(stdout).toMatch(/^Shrunk .*\nRepeat it: .* properties cluster-ordering --seed \d+ --rounds 1 /m)

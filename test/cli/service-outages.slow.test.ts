@@ -51,7 +51,8 @@ test('an outage or a hang of an output outlasts a service that gives up, and a p
   expect(results[3].stdout).toMatch(/Bounds: outages of up to 6 s, no backlog.*PASSED 2 of 2/s)
 })
 
-test('the outage of a dependency ends when the service keeps exiting or parks its inputs', async () => {
+test('the outage of a dependency ends when the service keeps exiting or parks its inputs', async ({ skip }) => {
+  skip(...onlyThorough)
   const depot = await startDepot()
   const results = await Promise.all([
     chaos('times-out', `${depot} --only hang-dependency`),
@@ -76,7 +77,10 @@ test('a service must not go on without a dependency that is down at its start', 
   expect(results).toMatchObject([LOST, PASSED])
 })
 
-test('a hang finds an ignored timeout, although those of a batch would add up to more than its bound', async () => {
+test('a hang finds an ignored timeout, although those of a batch would add up to more than its bound', async ({
+  skip,
+}) => {
+  skip(...onlyThorough)
   writeFileSync(path('sample'), [...'abcdef'].map((kind) => `{"key": "${kind}-{n}", "value": 1}`).join('\n'))
   const hang = `${await startDepot()} --only hang-dependency --outage 3s`
   const results = await Promise.all([
@@ -87,7 +91,8 @@ test('a hang finds an ignored timeout, although those of a batch would add up to
   expect(results).toMatchObject([LOST, LOST, PASSED])
 })
 
-test("an entry with the simulator's names accepts the damage at an HTTP call, also in an outage", async () => {
+test("an entry with the simulator's names accepts the damage at an HTTP call, also in an outage", async ({ skip }) => {
+  skip(...onlyThorough)
   const entry = (kind: string, site: string) =>
     `- { id: ${kind}-00000000, ${kind}: [depot.example/parcels], sites: ["service: ${site}"], reason: known }`
   writeFileSync(path('same.yaml'), entry('lost', 'POST depot.example/parcels'))
@@ -128,7 +133,8 @@ test('a backlog shows a batch that is committed after its first chunk', async ()
   ).toMatchObject([LOST, { code: 0, accepted: [{ count: 1 }] }, { ...PASSED, bounds: { backlogRecords: 100 } }])
 })
 
-test('a slow service gets the whole backlog, and one that makes no progress in it is not tested', async () => {
+test('a slow service gets the whole backlog, and one that makes no progress in it is not tested', async ({ skip }) => {
+  skip(...onlyThorough)
   const options = `${await startDepot()} --only kill-in-backlog --patience 12s`
   const results = await Promise.all([
     // Each of its two batches takes longer than --patience.
@@ -144,7 +150,8 @@ test('a slow service gets the whole backlog, and one that makes no progress in i
   ])
 })
 
-test('large records get the whole backlog too, up to 100 MB', async () => {
+test('large records get the whole backlog too, up to 100 MB', async ({ skip }) => {
+  skip(...onlyThorough)
   writeFileSync(path('large'), `{"key": "a-{n}", "value": "${'x'.repeat(200_000)}"}`)
   const options = '--only kill-in-backlog --sample large'
   expect(await Promise.all([chaos('persists', `${options} --backlog 200`), chaos('persists', options)])).toMatchObject([
@@ -164,7 +171,8 @@ test('later requests overtake a held one, and SIGTERM comes at each site', async
   expect(results[2].stdout).toContain('PASSED 5 of 5')
 })
 
-test('a shutdown that stops waiting or retrying must not commit, but may exit with an error', async () => {
+test('a shutdown that stops waiting or retrying must not commit, but may exit with an error', async ({ skip }) => {
+  skip(...onlyThorough)
   const depot = await startDepot()
   const results = await Promise.all([
     chaos('drains fails-at-stop', `${depot} --only clean-restart`),

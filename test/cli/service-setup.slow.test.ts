@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { onlyThorough } from '../support/amount.ts'
 import { execute, startPlainPostgres } from '../support/plain-postgres.ts'
 import { withoutLinux, withoutPosixShell } from '../support/platform.ts'
 import { freePort } from '../support/processes/free-port.ts'
@@ -95,7 +96,10 @@ test('SQL that has run before is skipped, and a mistake is named by its line', a
   expect(await execute(url, 'SELECT name FROM kinds')).toEqual([{ name: 'a;b' }, { name: 'c' }])
 })
 
-test('a trial does not wait for a table that is missing, and points to the setup that init has offered', async () => {
+test('a trial does not wait for a table that is missing, and points to the setup that init has offered', async ({
+  skip,
+}) => {
+  skip(...onlyThorough)
   const { edit, attempt } = project()
   edit('shop.cjs', (text) => text.replace('FROM products', 'FROM absent').replace('.catch(console.error)', ''))
   edit('test.yaml', (text) => `# setup: [tables.sql]\n${text.replace('false', 'true')}      SHOP_REGION: north\n`)
@@ -126,6 +130,7 @@ test("a command reaches the database at a service's fixed port too", async () =>
 })
 
 test('a route with another port than the one on which the service listens is named', async ({ skip }) => {
+  skip(...onlyThorough)
   skip(...withoutLinux)
   const own = await freePort()
   const other = await freePort()

@@ -84,7 +84,7 @@ test('a client that asks for another replica set gets advice', { timeout: 5 * MI
 })
 
 test.for(
-  everyNth(3, [
+  everyNth(4, [
     ['dual-write', 'shop: db COMMIT, kill-after', /^LOST/],
     ['no-resume-token', 'shop: send to placed, kill-before', /^LOST/],
     ['repeated-inc', 'shop: db update totals, kill-after', /^WRONG VALUE/],

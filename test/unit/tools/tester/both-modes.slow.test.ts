@@ -5,6 +5,7 @@ import { modes } from '../../../../tools/tester/modes/search.ts'
 import { headingsIn } from '../../../../tools/tester/properties.ts'
 import { Searcher } from '../../../../tools/tester/searcher.ts'
 import { plainDesign, plainStep, type Step } from '../../../../tools/tester/services/design.ts'
+import { amount } from '../../../support/amount.ts'
 import { withoutPostgres } from '../../../support/processes/postgres.ts'
 
 const invoice = plainStep('send', 'invoices')
@@ -32,10 +33,13 @@ const table = [
 const searchers = modes.map((mode) => new Searcher(mode))
 afterAll(() => Promise.all(searchers.map((searcher) => searcher.close())))
 
-test.for(table)('both modes find that %s', async ([flaw, design, fault, heading], { skip }) => {
-  skip(...withoutPostgres)
-  skip(process.platform === 'win32', 'the service is started with env')
-  const trials = await Promise.all(searchers.map((searcher) => searcher.search({ design, flaw }, [fault])))
-  expect(trials.flatMap(({ problems }) => problems)).toEqual([])
-  expect(trials.map(({ runs }) => headingsIn(runs))).toEqual([[heading], [heading]])
-})
+test.for(amount(table, table.slice(1, 3)))(
+  'both modes find that %s',
+  async ([flaw, design, fault, heading], { skip }) => {
+    skip(...withoutPostgres)
+    skip(process.platform === 'win32', 'the service is started with env')
+    const trials = await Promise.all(searchers.map((searcher) => searcher.search({ design, flaw }, [fault])))
+    expect(trials.flatMap(({ problems }) => problems)).toEqual([])
+    expect(trials.map(({ runs }) => headingsIn(runs))).toEqual([[heading], [heading]])
+  },
+)
