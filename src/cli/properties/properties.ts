@@ -26,7 +26,7 @@ export interface PropertiesOptions extends OutputOptions, ExtensionOptions, Ledg
   readonly time?: number
   readonly rounds?: number
   readonly seed: number
-  readonly isSeedGiven: boolean
+  readonly isSeedGiven?: boolean
   readonly mutant?: string
   readonly shrink: boolean
   readonly list?: boolean
@@ -45,7 +45,7 @@ export async function properties(
   const selected = selectedFor(options.mutant, own, selectedProperties(selection, availableProperties(own, isAlone)))
   if (options.list) return list(selected, options)
   checkLedgerOptions(options)
-  const { seed, isSeedGiven, rounds, time, shard, jobs, shrink, state, keepGoing: keepsGoing } = options
+  const { seed, isSeedGiven = false, rounds, time, shard, jobs, shrink, state, keepGoing: keepsGoing } = options
   const mutant = options.mutant === undefined ? undefined : knownMutant(options.mutant, ownMutants(options))
   const timeMs = time === undefined ? undefined : time * 1000
   const extension = own && { file: own.file, isAlone, ...(mutant?.isDesign && { isOfDesign: true }) }

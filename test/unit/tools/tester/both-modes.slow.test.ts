@@ -33,7 +33,7 @@ const table = [
 const searchers = modes.map((mode) => new Searcher(mode))
 afterAll(() => Promise.all(searchers.map((searcher) => searcher.close())))
 
-test.for(amount(table, table.slice(1, 3)))(
+test.for(amount([...table], table.slice(1, 3)))(
   'both modes find that %s',
   async ([flaw, design, fault, heading], { skip }) => {
     skip(...withoutPostgres)
