@@ -6,12 +6,18 @@ import { samsaProgram } from '../../src/cli/program.ts'
 import { expectParts } from '../support/page-parts.ts'
 
 const help = new Help()
+const program = samsaProgram([], () => undefined)
+
+/** Most client commands have these options, so the page describes them once. */
+const sharedOptions = program.commands
+  .find((command) => command.name() === 'topics')!
+  .commands[0]!.options.filter(({ long }) => /^--(bootstrap|command-config|format|json)$/.test(long!))
 
 test('the page has the help of every command', () => {
-  const program = samsaProgram([], () => undefined)
+  expect(sharedOptions).toHaveLength(4)
   return expectParts('reference/commands.md', {
     overview: () => `\n${commandTable(program)}\n`,
-    'exit codes': () => `\n${printedHelp(program).match(/(?<=^Exit codes: ).*/ms)![0]}`,
+    'shared options': () => `\n${table('option', sharedOptions.map(optionRow))}\n`,
     commands: () => `\n${program.commands.flatMap((command) => section(command, '##')).join('\n\n')}\n`,
   })
 })
@@ -30,6 +36,7 @@ function section(command: Command, level: string): readonly string[] {
   const description = prose(command.description())
   const aliases = command.aliases().map(code).join(' or ')
   const described = help.visibleArguments(command)
+  const subcommands = command.commands.map((subcommand) => link(subcommand.name(), subcommand))
   return [
     `${level} ${fullName(command)}`,
     `${description.replace(/^./, (first) => first.toUpperCase())}.${aliases && ` It is also called ${aliases}.`}`,
@@ -39,29 +46,41 @@ function section(command: Command, level: string): readonly string[] {
       described.map((argument) => [code(argument.name()), help.argumentDescription(argument)]),
     ),
     ...optionTables(command),
-    commandTable(command),
+    subcommands.length === 0 ? '' : `Commands: ${subcommands.join(', ')}.`,
     ...command.commands.flatMap((subcommand) => section(subcommand, `${level}#`)),
   ].filter((paragraph) => paragraph !== '')
 }
 
 function optionTables(command: Command): readonly string[] {
   const options = command.options.filter(({ hidden }) => !hidden)
-  const groups = help.groupItems(options, options, ({ helpGroupHeading }) => helpGroupHeading ?? '')
-  return [...groups].flatMap(([heading, members]) => [
-    prose(heading),
-    table(
-      'option',
-      members.map((option) => [code(option.flags), help.optionDescription(option)]),
-    ),
-  ])
+  const shared = options.filter(isShared).map(({ long }) => code(long!))
+  const own = options.filter((option) => !isShared(option))
+  const groups = help.groupItems(own, own, ({ helpGroupHeading }) => helpGroupHeading ?? '')
+  return [
+    shared.length === 0 ? '' : `[Shared options](#shared-options): ${shared.join(', ')}.`,
+    ...[...groups].flatMap(([heading, members]) => [prose(heading), table('option', members.map(optionRow))]),
+  ]
+}
+
+/** An option under a heading stays there, because the heading says when it applies. */
+function isShared(option: Option): boolean {
+  const isSame = (other: Option) => optionRow(other).join() === optionRow(option).join()
+  return option.helpGroupHeading === undefined && sharedOptions.some(isSame)
+}
+
+function optionRow(option: Option): readonly [term: string, meaning: string] {
+  return [code(option.flags), help.optionDescription(option)]
 }
 
 function commandTable({ commands }: Command): string {
-  const link = (name: string) => `[${code(name)}](#${name.replaceAll(' ', '-')})`
   return table(
     'command',
-    commands.map((command) => [link(fullName(command)), command.description()]),
+    commands.map((command) => [link(fullName(command), command), command.description()]),
   )
+}
+
+function link(text: string, command: Command): string {
+  return `[${code(text)}](#${fullName(command).replaceAll(' ', '-')})`
 }
 
 /** The columns are not aligned, so that a changed help text changes one line. */
@@ -83,10 +102,4 @@ function code(text: string): string {
 
 function fullName(command: Command): string {
   return command.parent === null ? command.name() : `${fullName(command.parent)} ${command.name()}`
-}
-
-function printedHelp(command: Command): string {
-  const parts: string[] = []
-  command.configureOutput({ writeOut: (text) => parts.push(text) }).outputHelp()
-  return parts.join('')
 }

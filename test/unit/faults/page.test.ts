@@ -52,17 +52,23 @@ function tableOf(entries: Readonly<Record<string, Entry>>): string {
 }
 
 function placement(): string {
-  const rows = (['cluster', 'command'] as const).flatMap((mode) =>
+  const places = (['cluster', 'command'] as const).flatMap((mode) =>
     kindsIn(mode).map((kind) => {
       const { modes, fields, brokersMin } = catalogue[kind]
       const refused = Object.entries(fields).flatMap(([name, { simulatedOnly, enum: values }]) =>
         simulatedOnly === undefined ? [] : `no ${code(simulatedOnly === values ? name : `${name}: ${simulatedOnly}`)}`,
       )
       const limits = [...(brokersMin === undefined ? [] : [`at least ${brokersMin} brokers`]), ...refused]
-      return [mode, code(kind), fieldsText(modes[mode]!), limits.join('; ')]
+      return { mode, kind, cells: [fieldsText(modes[mode]!), limits.join('; ')] }
     }),
   )
-  return markdownTable(['mode', 'kind', 'further fields', 'limits'], rows)
+  // Kinds with the same fields and limits share a row.
+  const rows = [...Map.groupBy(places, ({ mode, cells }) => [mode, ...cells].join('|')).values()].map((alike) => [
+    alike[0]!.mode,
+    alike.map(({ kind }) => code(kind)).join(', '),
+    ...alike[0]!.cells,
+  ])
+  return markdownTable(['mode', 'kinds', 'further fields', 'limits'], rows)
 }
 
 test('the reference page lists every fault', () => expectParts('testing/faults.md', { faults, placement }))
