@@ -33,7 +33,7 @@ import { listed } from '../harness/words.ts'
 import { reviewVariant } from './review.ts'
 
 const TYPES = ['Topic', 'Topic', 'Topic', 'Topic', 'Group', 'Cluster'] as const
-const NAMES = ['a', 'ab', 'abc', 'b', '*']
+const NAMES = ['a', 'ab', 'abc', 'b', '*'] as const
 const HOSTS = [...TENANT_HOSTS.values(), ...TENANTS_BY_SUBNET.keys()]
 const REPEAT_US = 60_000_000
 const states = [
@@ -144,9 +144,9 @@ export const property = stateful({
 })
 
 function drawPermission(step: Step): Asked {
-  const type = step.pick(TYPES)!
+  const type = step.pick(TYPES)
   const operation = step.oneIn(2) ? step.pick(operationsByType[type])! : operationsByType[type][0]
-  return { type, operation, name: type === 'Cluster' ? CLUSTER_NAME : step.pick(NAMES)! }
+  return { type, operation, name: type === 'Cluster' ? CLUSTER_NAME : step.pick(NAMES) }
 }
 
 function addAcl(node: Node, step: Step): void {

@@ -25,8 +25,8 @@ export function reviewVariant(stored: AclBinding, step: Step): void {
     {},
     { host: step.pick(HOSTS_OF_NOBODY)! },
     { principal: 'ann' },
-    { operation: step.pick([aclOperation.Delete, aclOperation.Write, aclOperation.ClusterAction])! },
-    { resourceType: step.pick([aclResourceType.User, aclResourceType.DelegationToken])! },
+    { operation: step.pick([aclOperation.Delete, aclOperation.Write, aclOperation.ClusterAction]) },
+    { resourceType: step.pick([aclResourceType.User, aclResourceType.DelegationToken]) },
   ])
   const acl = { ...stored, ...change }
   const needsUpgrade = step.oneIn(4)

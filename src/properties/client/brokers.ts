@@ -51,7 +51,7 @@ interface Line {
   isClosed: boolean
 }
 
-export const NODES = [1, 2]
+export const NODES = [1, 2] as const
 export const addressOf = (nodeId: number) => ({ nodeId, host: `broker-${nodeId}`, port: nodeId })
 
 const LATENCY_MS = 10

@@ -69,7 +69,7 @@ function pauseOrResume({ seeks, assigned, paused, consumer }: System, step: Step
 }
 
 const produce = event<System>(14, ({ logs }, step) => {
-  const partition = step.pick(PARTITIONS)!
+  const partition = step.pick(PARTITIONS)
   const writes = step.some([1, 2], step.integer(1, 2)).map((producerId): Write => {
     return { producerId, count: step.integer(1, 3), outcome: step.pick([undefined, 'COMMIT', 'ABORT'] as const) }
   })
@@ -87,7 +87,7 @@ const produce = event<System>(14, ({ logs }, step) => {
 })
 
 const electUncleanly = event<System>(2, ({ logs }, step) => {
-  const partition = step.pick(PARTITIONS)!
+  const partition = step.pick(PARTITIONS)
   const served = logs[partition]!
   const lostWrites = step.integer(1, 2)
   const leader = step.integer(1, 2)
@@ -104,7 +104,7 @@ const electUncleanly = event<System>(2, ({ logs }, step) => {
 })
 
 const deleteRecords = event<System>(2, ({ logs }, step) => {
-  const partition = step.pick(PARTITIONS)!
+  const partition = step.pick(PARTITIONS)
   const kept = step.integer(0, 2)
   const { log } = logs[partition]!
   const move = () => Object.assign(log, { startOffset: Math.max(log.startOffset, log.endOffset - kept) })

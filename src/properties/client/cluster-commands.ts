@@ -80,7 +80,7 @@ export const clusterCommands: Commands<Surroundings> = {
     () => Object.assign(cluster, { coordinator: NODES.find((node) => node !== cluster.coordinator) }),
   ]),
   stopBroker: event(0.4, ({ cluster }, step) => {
-    const node = step.pick(NODES)!
+    const node = step.pick(NODES)
     return [`broker ${node} stops`, () => cluster.brokers.stop(node)]
   }),
   fallBehind: event(0.5, ({ cluster }) => ['the metadata of broker 2 falls behind', () => cluster.fallBehind()]),

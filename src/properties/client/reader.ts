@@ -11,7 +11,7 @@ import type { ApiKey } from './brokers.ts'
 import type { Cluster } from './cluster.ts'
 import { ServedLog, serveLogs, TOPIC, type VisibleRecord } from './served-logs.ts'
 
-export const PARTITIONS = [0, 1]
+export const PARTITIONS = [0, 1] as const
 export const states = ['a truncation is reported', 'a position is out of range', 'a seek overtakes a response'] as const
 
 /** The next record follows `after`, or is the first from one of `offsets` on. */

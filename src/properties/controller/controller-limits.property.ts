@@ -26,7 +26,7 @@ import {
 } from './limited-requests.ts'
 import { ScriptedBroker } from './scripted-broker.ts'
 
-const IDS = [1, 2, 3]
+const IDS = [1, 2, 3] as const
 
 /** These levels of metadata.version add records or fields, so no downgrade may undo them. */
 const LEVELS_WITH_RECORDS = [30, 32, 33]
@@ -135,7 +135,7 @@ function register(node: ControllerNode, step: Step): void {
 function upgrade(node: ControllerNode, step: Step): void {
   const { image } = node
   const feature = step.oneIn(4) ? GROUP_VERSION : METADATA_VERSION
-  const level = step.pick(feature === GROUP_VERSION ? [0, 1] : [24, 25, 29, 30, 30, 31, 31, 32, 33, 34])!
+  const level = step.pick(feature === GROUP_VERSION ? [0, 1] : [24, 25, 29, 30, 30, 31, 31, 32, 33, 34])
   const before = image.features().get(feature) ?? 0
   step.say(`the operator changes ${feature} from ${before} to ${level}`)
   const upgradeType = level < before ? UPGRADE_TYPE.unsafeDowngrade : UPGRADE_TYPE.upgrade
@@ -151,7 +151,7 @@ function upgrade(node: ControllerNode, step: Step): void {
 
 function cordon(node: ControllerNode, step: Step): void {
   const { image } = node
-  const { brokerId, logDirs, cordonedLogDirs: before } = image.broker(step.pick(IDS)!)!
+  const { brokerId, logDirs, cordonedLogDirs: before } = image.broker(step.pick(IDS))!
   const cordonedLogDirs = step.some(logDirs, step.integer(0, 2))
   const isFull = step.oneIn(5)
   step.say(
@@ -175,7 +175,7 @@ function cordon(node: ControllerNode, step: Step): void {
 /** A broker stops when it loses its last directory, so it never reports that one. */
 function loseDirectory(node: ControllerNode, step: Step): void {
   const { image } = node
-  const id = step.pick(IDS)!
+  const id = step.pick(IDS)
   const [kept, lost] = directoriesOf(id)
   const unaffected = () =>
     [...image.topics()]
@@ -191,7 +191,7 @@ function loseDirectory(node: ControllerNode, step: Step): void {
 function assign(node: ControllerNode, step: Step): void {
   const topic = step.pick([...node.image.topics()])
   if (topic === undefined) return
-  const id = step.pick(IDS)!
+  const id = step.pick(IDS)
   const directory = step.pick(directoriesOf(id))!
   step.say(`broker ${id} has ${topic.name}-0 in the directory ${directory}`)
   const { replicas, directories, isr } = topic.partitions[0]!

@@ -17,7 +17,7 @@ function onPartition(weight: number, applies: (partition: StandInPartition) => b
 }
 
 /** The longer one outlasts a timeout and two retries of the write that it causes. */
-const OUTAGES_MS = [700, 3500]
+const OUTAGES_MS = [700, 3500] as const
 
 const leads = ({ isLeader }: StandInPartition) => isLeader
 
@@ -81,7 +81,7 @@ export const partitionCommands = {
     step.say(`the disk is full for ${partition.failingAppends} of the appends to ${partition.name}${when}`)
   }),
   outage: onPartition(0.4, leads, (broker, partition, step) => {
-    const ms = step.pick(OUTAGES_MS)!
+    const ms = step.pick(OUTAGES_MS)
     step.say(`for ${ms} ms, the disk is full for every append to ${partition.name}`)
     Object.assign(partition, { failingAppends: Infinity, appendsBeforeFailure: 0 })
     broker.pass(ms)

@@ -11,7 +11,7 @@ import type { Step } from '../harness/stateful.ts'
 
 export const TOPIC_NAMES = ['a.b', 'a_b', 'A.b', 'c']
 export const ACL_NAMES = ['a', 'ab', 'b', '*']
-const IDS = [1, 2]
+const IDS = [1, 2] as const
 
 /** A record without its version, or undefined if the state has nothing that it could refer to. */
 type Drawn = { readonly type: MetadataRecord['type']; readonly [field: string]: unknown } | undefined
@@ -84,7 +84,7 @@ function ofTopics(step: Step, state: ClusterState, offset: number): Drawn {
 }
 
 function ofNodes(step: Step, state: ClusterState, offset: number): Drawn {
-  const id = step.pick(IDS)!
+  const id = step.pick(IDS)
   const broker = state.broker(id)
   const own = { brokerId: id, brokerEpoch: broker?.brokerEpoch ?? offset }
   const process = { incarnationId: topicIdOf(offset), endPoints: [], features: [] }

@@ -49,7 +49,7 @@ async function audit(guarded: GuardedNode, step: Step): Promise<void> {
   const first = step.pick(attempts)!
   const denies = step.oneIn(2)
   // A list needs no permission, but shows only what its sender may describe.
-  const describe = { operation: 'Describe', type: step.pick(TYPES)!, name: null } as const
+  const describe = { operation: 'Describe', type: step.pick(TYPES), name: null } as const
   const needs: readonly Need[] = needsOf(first).length > 0 ? needsOf(first) : [[describe]]
   const listed = denies ? step.pick(needs)! : needs.map((need) => step.pick(need)!)
   const isListed = (one: Permission) =>

@@ -18,11 +18,11 @@ import type { QuorumCluster } from './quorum-cluster.ts'
 
 type Act = (cluster: QuorumCluster, step: Step, node: number) => unknown
 
-const DURATIONS_MS = [0, 5, 300, 1000, 2500]
+const DURATIONS_MS = [0, 5, 300, 1000, 2500] as const
 /** The longest outlasts the first retries of a write. */
-const FULL_DISK_MS = [500, 1000, 2500]
+const FULL_DISK_MS = [500, 1000, 2500] as const
 
-const REPEATED_APIS = [apis.vote, apis.beginQuorumEpoch, apis.fetchSnapshot, apis.controllerRegistration]
+const REPEATED_APIS = [apis.vote, apis.beginQuorumEpoch, apis.fetchSnapshot, apis.controllerRegistration] as const
 
 /** Each returns without a word if it does not apply. */
 const faults: Readonly<Record<string, readonly [weight: number, act: Act]>> = {
@@ -30,7 +30,7 @@ const faults: Readonly<Record<string, readonly [weight: number, act: Act]>> = {
     3,
     (cluster, step, node) => {
       const how = step.pick(['process-kill', 'power-loss', 'power-loss'])
-      const downMs = step.pick(DURATIONS_MS)!
+      const downMs = step.pick(DURATIONS_MS)
       step.say(`node ${node} has ${endInWords(how)}, and is down for ${downMs} ms`)
       cluster.server(node).process.crash(how, downMs, step.integer(0, 99))
     },
@@ -39,7 +39,7 @@ const faults: Readonly<Record<string, readonly [weight: number, act: Act]>> = {
     2,
     (cluster, step, node) => {
       step.say(`node ${node} restarts cleanly`)
-      cluster.server(node).process.restartCleanly(step.pick(DURATIONS_MS)!)
+      cluster.server(node).process.restartCleanly(step.pick(DURATIONS_MS))
     },
   ],
   wipe: [
@@ -47,16 +47,16 @@ const faults: Readonly<Record<string, readonly [weight: number, act: Act]>> = {
     (cluster, step, node) => {
       if (!cluster.budget.allowsEmptyDisk(node)) return
       step.say(`node ${node} restarts on an empty disk`)
-      cluster.server(node).process.wipe(step.pick(DURATIONS_MS)!, true)
+      cluster.server(node).process.wipe(step.pick(DURATIONS_MS), true)
     },
   ],
   cut: [3, (cluster, step, node) => isolate(cluster, step, node, step.pick(['cut off', 'deaf', 'mute']))],
-  silence: [1, (cluster, step) => silence(cluster, step, step.pick(REPEATED_APIS)!)],
+  silence: [1, (cluster, step) => silence(cluster, step, step.pick(REPEATED_APIS))],
   fill: [
     1,
     (cluster, step, node) => {
       const { disk } = cluster.server(node).node
-      const ms = step.pick(FULL_DISK_MS)!
+      const ms = step.pick(FULL_DISK_MS)
       step.say(`the disk of node ${node} is full for ${ms} ms`)
       disk.othersBytes += disk.freeBytes
       cluster.after(ms, () => disk.repair())
@@ -265,7 +265,7 @@ function disturbDisk(cluster: QuorumCluster, step: Step, id: number): void {
     [{ kind: 'crash', when: 'before', how: 'powerLoss' }, 'sync', 'syncDirectory', 'rename', 'remove', 'truncate'],
   ])!
   let skipped = step.integer(0, 2)
-  const fullMs = step.pick(FULL_DISK_MS)!
+  const fullMs = step.pick(FULL_DISK_MS)
   step.say(`a fault is prepared on the disk of node ${id}`)
   disk.injector = ({ kind, path }) => {
     if (!kinds.includes(kind) || skipped-- > 0) return undefined

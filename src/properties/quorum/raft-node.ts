@@ -28,6 +28,7 @@ import { assignOffsets } from '../../protocol/record-batch-patch.ts'
 import { CONTROLLER_PORT } from '../../sim/devices/ports.ts'
 import { simCodecs } from '../../sim/devices/sim-codecs.ts'
 import { NEVER } from '../../sim/loop/event-loop.ts'
+import { assert } from '../../world/assert.ts'
 import { ensure, Violation } from '../harness/property.ts'
 import { RaftLog } from './raft-log.ts'
 
@@ -165,8 +166,8 @@ export class RaftNode {
     while (!this.isWriting && this.#events.length > 0) {
       const event = this.#events.shift()!
       const around = this.#surroundings()
-      const next = step(this.state!, event, around)
-      checkStep(this.state!, event, next, around)
+      const next = step(this.#running, event, around)
+      checkStep(this.#running, event, next, around)
       this.#checkIgnored(event, next)
       this.#take(next)
     }
@@ -174,16 +175,22 @@ export class RaftNode {
 
   /** A response from an earlier epoch is usually harmless, so this checks the decision itself. */
   #checkIgnored(event: RaftEvent, next: Step): void {
-    const { epoch } = this.state!.election
+    const { epoch } = this.#running.election
     if (event.type !== 'answered' || event.request.epoch >= epoch || (event.answer?.epoch ?? -1) >= epoch) return
     // A probe names epoch 0 in every epoch, so only its turn shows that it is not from an earlier one.
-    if (event.request === PROBE && event.turn === this.state!.turn) return
+    if (event.request === PROBE && event.turn === this.#running.turn) return
     ensure(
       next.effects.length === 0 && next.state === this.state,
       () =>
         `node ${this.id} is in epoch ${epoch}, but acts on the response to its ${event.request.kind} of epoch ${event.request.epoch}`,
       'a node ignores a response from an earlier epoch',
     )
+  }
+
+  /** The state of a node that has been started and has not crashed. */
+  get #running(): RaftState {
+    assert(this.state !== undefined, 'the node is running')
+    return this.state
   }
 
   #take({ state, effects }: Step): void {
@@ -244,7 +251,7 @@ export class RaftNode {
       case 'commit':
         return this.#commit(effect.highWatermark)
       case 'role-changed':
-        this.#leadership.roleChanged(this.state!, this.id)
+        this.#leadership.roleChanged(this.#running, this.id)
         return this.#releaseHeld()
       default:
         throw new Violation(`node ${this.id} has the effect ${JSON.stringify(effect)}`)
@@ -258,7 +265,7 @@ export class RaftNode {
     this.#releaseHeld()
     const { voters, offset } = this.log.voters.latest
     if (offset < highWatermark && !voters.includes(this.id))
-      this.#events.push({ type: 'resign', epoch: this.state!.election.epoch })
+      this.#events.push({ type: 'resign', epoch: this.#running.election.epoch })
   }
 
   #answer(message: Sent, answer: PeerAnswer): void {
@@ -293,7 +300,7 @@ export class RaftNode {
       this.#incarnation,
       simCodecs.crc32c,
     )
-    assignOffsets(batch, 0, this.log.endOffset, this.state!.election.epoch)
+    assignOffsets(batch, 0, this.log.endOffset, this.#running.election.epoch)
     this.log.append(batch)
   }
 

@@ -53,10 +53,10 @@ export const property = stateful({
         step.say(
           `the node appends offset ${log.length}, with ${voters.length > 0 ? `the voters ${listed(voters.map(({ voterId }) => voterId))}` : 'another record'}`,
         )
-        const others = [recordBatch({ type: 'NoOpRecord', version: 0 }), footer(), foreignControlBatch()]
+        const others = [recordBatch({ type: 'NoOpRecord', version: 0 }), footer(), foreignControlBatch()] as const
         history.appended(
           fileOf(
-            [voters.length > 0 ? controlBatch({ type: 'KRAFT_VOTERS', voters }) : step.pick(others)!],
+            [voters.length > 0 ? controlBatch({ type: 'KRAFT_VOTERS', voters }) : step.pick(others)],
             1,
             log.length,
           ),

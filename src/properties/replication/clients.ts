@@ -220,5 +220,5 @@ export const askForOffset: Action = (cluster, step) => {
 /** The leader epoch in a client's metadata. */
 export function pickEpoch({ replica }: Target, step: Step): number {
   const epoch = replica?.leaderEpoch ?? 0
-  return step.pick(step.oneIn(8) ? [Math.max(epoch - 1, -1), epoch + 1] : [-1, epoch])!
+  return step.pick(step.oneIn(8) ? [Math.max(epoch - 1, -1), epoch + 1] : [-1, epoch])
 }

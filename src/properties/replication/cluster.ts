@@ -31,7 +31,7 @@ export class Cluster {
   readonly stage: Stage
   readonly network: Network
   readonly controller: Controller
-  readonly ids: readonly number[]
+  readonly ids: readonly [number, ...number[]]
   /** The latest process of each broker. */
   readonly brokers = new Map<number, BrokerProcess>()
   /** The number of records that clients have made. */

@@ -16,6 +16,7 @@ import type { Decoded } from '../../protocol/schema.ts'
 import { FULL_DIRECTORY, LOST_DIRECTORY, type Uuid } from '../../protocol/uuid.ts'
 import { ELR_FEATURE } from '../../sim/model/metadata/cluster-state.ts'
 import { without } from '../../sim/model/metadata/node-lists.ts'
+import { assert } from '../../world/assert.ts'
 import type { Clock } from '../../world/clock.ts'
 import { configRecords, decoded, partitionRecord, topicIdOf, topicRecord } from '../fixtures/metadata-records.ts'
 import { METADATA, metadataBatch } from '../fixtures/observed-cluster.ts'
@@ -54,6 +55,13 @@ export class Controller implements Server {
     return `${this.image.topicById(topicId)!.name}-${index}`
   }
 
+  /** The broker must be registered. */
+  registration(id: number) {
+    const broker = this.image.broker(id)
+    assert(broker !== undefined, 'the broker is registered')
+    return broker
+  }
+
   isActive(id: number): boolean {
     return this.#stage.model.metadata.isActive(id)
   }
@@ -86,15 +94,15 @@ export class Controller implements Server {
   }
 
   fence(id: number): void {
-    this.commit([...this.#departure(id), registrationChange(this.image.broker(id)!, { fenced: FENCE })])
+    this.commit([...this.#departure(id), registrationChange(this.registration(id), { fenced: FENCE })])
   }
 
   beginShutdown(id: number): void {
-    this.commit([registrationChange(this.image.broker(id)!, { inControlledShutdown: 1 }), ...this.#departure(id)])
+    this.commit([registrationChange(this.registration(id), { inControlledShutdown: 1 }), ...this.#departure(id)])
   }
 
   unfence(id: number): void {
-    this.commit([registrationChange(this.image.broker(id)!, { fenced: UNFENCE })])
+    this.commit([registrationChange(this.registration(id), { fenced: UNFENCE })])
     this.commit(this.partitions.flatMap((partition) => this.#towards(partition, {})))
   }
 
@@ -122,7 +130,7 @@ export class Controller implements Server {
   readonly handle: Server['handle'] = ({ request: { api, client } }, body, respond) => {
     if (api === apis.addPartitionsToTxn) return respond(this.#verify(client, body as never))
     const { brokerId, brokerEpoch } = body as AlterPartitionRequest
-    if (this.image.broker(brokerId)!.brokerEpoch !== brokerEpoch)
+    if (this.registration(brokerId).brokerEpoch !== brokerEpoch)
       return respond({ errorCode: errorCode.STALE_BROKER_EPOCH, topics: [], directories: [] })
     const { deposed } = this
     this.deposed = undefined
@@ -166,7 +174,7 @@ export class Controller implements Server {
     ensure(isValid, `the ISR [${isr}] is proposed for ${this.nameOf(partition)}, which is invalid`)
     const areEligible = proposal.newIsrWithEpochs.every(
       ({ brokerId: id, brokerEpoch }) =>
-        this.isActive(id) && [-1, this.image.broker(id)!.brokerEpoch].includes(brokerEpoch),
+        this.isActive(id) && [-1, this.registration(id).brokerEpoch].includes(brokerEpoch),
     )
     if (!areEligible) {
       context.reach('refused ISR change')

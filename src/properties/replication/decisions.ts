@@ -9,11 +9,11 @@ import type { Step } from '../harness/stateful.ts'
 import { listed } from '../harness/words.ts'
 import type { Action, Cluster } from './cluster.ts'
 
-export const fence: Action = (cluster, step) => fenceBroker(step.pick(cluster.ids)!)(cluster, step)
+export const fence: Action = (cluster, step) => fenceBroker(step.pick(cluster.ids))(cluster, step)
 
 export function fenceBroker(id: number): Action {
   return ({ controller }, step) => {
-    if (controller.image.broker(id)!.fenced) return
+    if (controller.registration(id).fenced) return
     step.say(`the controller fences broker ${id}`)
     controller.fence(id)
   }

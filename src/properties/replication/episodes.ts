@@ -45,7 +45,7 @@ const cuts: readonly (readonly Traffic[])[] = [
 /** A broker misses some of these actions, and returns. */
 export function brokerOutage(weight: number, meanwhile: readonly Action[]): Command<Cluster> {
   return episode(weight, function* (cluster, step) {
-    const id = step.pick(cluster.ids)!
+    const id = step.pick(cluster.ids)
     const cut = step.pick(cuts)!
     for (const traffic of cut) yield holdTraffic(id, traffic)
     if (cut.length === 0) yield endProcessOf(id)
@@ -59,7 +59,7 @@ export function brokerOutage(weight: number, meanwhile: readonly Action[]): Comm
 /** Some requests of a broker arrive only after it has restarted, and after some of these actions. */
 export function staleRequestsAfterRestart(weight: number, meanwhile: readonly Action[]): Command<Cluster> {
   return episode(weight, function* ({ ids }, step) {
-    const id = step.pick(ids)!
+    const id = step.pick(ids)
     const traffic = step.oneIn(3) ? 'requests to the controller' : 'requests to leaders'
     yield* [holdTraffic(id, traffic), produce, endProcessOf(id), startProcess]
     yield* seriesOf(meanwhile, step, 2)
@@ -221,7 +221,7 @@ export function slowDisk(weight: number, meanwhile: readonly Action[]): Command<
 /** The cleaner reaches an aborted transaction while a consumer's read of it waits for the disk. */
 export function cleaningUnderFetch(weight: number): Command<Cluster> {
   return episode(weight, function* (cluster, step) {
-    const target = step.pick(targetsAt(cluster, step.pick(cluster.ids)!))!
+    const target = step.pick(targetsAt(cluster, step.pick(cluster.ids)))!
     if (target.replica?.role !== 'leader' || !target.replica.mayBeCompacted) return
     // The cleaner keeps the last batch of each producer.
     for (const producerId of [1, 2, 1, 2])

@@ -24,7 +24,7 @@ import { type Step, stateful } from '../harness/stateful.ts'
 import { listed, spaced } from '../harness/words.ts'
 
 const IDLE_MS = 3
-const PARTITIONS = [0, 1, 2]
+const PARTITIONS = [0, 1, 2] as const
 const position = { currentLeaderEpoch: 0, fetchOffset: 0, lastFetchedEpoch: 0, logStartOffset: 0, partitionMaxBytes: 0 }
 const states = [
   'idle session evicted',
@@ -262,7 +262,7 @@ function repeat(leader: Leader, step: Step): void {
 
 function want({ fetchers }: Leader, step: Step): void {
   const { name, wanted } = step.pick(fetchers)!
-  const partition = step.pick(PARTITIONS)!
+  const partition = step.pick(PARTITIONS)
   const key = String(partition)
   if (step.oneIn(4) && wanted.delete(key)) return step.say(`${name} drops partition ${partition}`)
   const field = step.pick(Object.keys(position))!
@@ -272,7 +272,7 @@ function want({ fetchers }: Leader, step: Step): void {
 }
 
 function advance({ logs }: Leader, step: Step): void {
-  const partition = step.pick(PARTITIONS)!
+  const partition = step.pick(PARTITIONS)
   const field = step.pick(['highWatermark', 'logStartOffset'])
   step.say(`the ${spaced(field)} of partition ${partition} moves to ${++logs[partition]![field]}`)
 }

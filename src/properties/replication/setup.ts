@@ -68,8 +68,8 @@ export function describeSetup(setup: Setup): string[] {
   ]
 }
 
-export function brokerIdsOf({ brokers }: Setup): number[] {
-  return Array.from({ length: brokers }, (_, at) => at + 1)
+export function brokerIdsOf({ brokers }: Setup): [number, ...number[]] {
+  return [1, ...Array.from({ length: brokers - 1 }, (_, at) => at + 2)]
 }
 
 export function sizesOf({ slice, fetchMemoryBytes = 1_000_000 }: Setup): Sizes {

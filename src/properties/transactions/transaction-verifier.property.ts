@@ -49,7 +49,7 @@ export const property = stateful({
         const transactionalId = step.pick(['t', 'u', 'v'])
         const mode = step.pick(['add', 'verify', 'verify-abortable'])
         const kinds = ['unknown', 'unknown', 'unknown', 'ended', 'ended', 'open', 'fenced', 'follower'] as const
-        const logs = Array.from({ length: step.integer(1, 3) }, () => step.pick(kinds)!)
+        const logs = Array.from({ length: step.integer(1, 3) }, () => step.pick(kinds))
         const retriesConcurrent = step.oneIn(2)
         step.say(
           `the producer ${transactionalId} (${CLIENTS[mode]}${retriesConcurrent ? ', whose CONCURRENT_TRANSACTIONS the broker retries' : ''}) sends batches to ${listed(logs.map((kind, at) => `a-${at} (${LOGS[kind]})`))}`,

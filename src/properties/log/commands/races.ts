@@ -31,8 +31,8 @@ const fillBriefly: Run = async (machine, step) => {
   await freeDisk(machine, step)
 }
 
-const CHANGES = [truncate, truncate, flush, restart, restart, deleteRecords, beginAgain, recreateTopic]
-const OVERTAKERS = [append, append, truncate, deleteRecords, beginAgain, recreateTopic]
+const CHANGES = [truncate, truncate, flush, restart, restart, deleteRecords, beginAgain, recreateTopic] as const
+const OVERTAKERS = [append, append, truncate, deleteRecords, beginAgain, recreateTopic] as const
 const INTRUDERS = [
   crash,
   crash,
@@ -44,7 +44,7 @@ const INTRUDERS = [
   fetch,
   recreateTopic,
   configure,
-]
+] as const
 
 async function intrude(machine: LogMachine, step: Step, eventsMax: number): Promise<void> {
   const events = step.integer(0, eventsMax)
@@ -52,18 +52,18 @@ async function intrude(machine: LogMachine, step: Step, eventsMax: number): Prom
     step.say(`the broker works on for ${progressInWords(events + 1)}`)
     return machine.passEvents(events)
   })
-  await step.part(() => step.pick(INTRUDERS)!(machine, step))
+  await step.part(() => step.pick(INTRUDERS)(machine, step))
 }
 
 export const raceChange: Run = async (machine, step) => {
-  await step.part(() => step.pick(CHANGES)!(machine, step))
+  await step.part(() => step.pick(CHANGES)(machine, step))
   await intrude(machine, step, step.pick([4, 10, 30]))
 }
 
 /** The log changes while a read waits for the disk. */
 export const raceRead: Run = async (machine, step) => {
   await step.part(() => step.pick([fetch, search])(machine, step))
-  for (let left = step.integer(1, 3); left > 0; left--) await step.part(() => step.pick(OVERTAKERS)!(machine, step))
+  for (let left = step.integer(1, 3); left > 0; left--) await step.part(() => step.pick(OVERTAKERS)(machine, step))
   await step.part(() => pass(machine, step))
 }
 
@@ -84,7 +84,7 @@ export const readAborted: Run = async (machine, step) => {
 
 /** A change finds the disk full, while the log has records and a leader epoch to flush. */
 export const changeWithoutRoom: Run = async (machine, step) => {
-  for (const run of [changeRole, append, fillDisk, step.oneIn(2) ? flush : step.pick(CHANGES)!, pass, freeDisk])
+  for (const run of [changeRole, append, fillDisk, step.oneIn(2) ? flush : step.pick(CHANGES), pass, freeDisk])
     await step.part(() => run(machine, step))
   if (step.oneIn(2)) await step.part(() => restart(machine, step))
 }

@@ -17,7 +17,7 @@ import type { Step } from '../../harness/stateful.ts'
 import { inWords } from '../../harness/words.ts'
 import { GROUP, type ShareBroker } from '../broker/share-broker.ts'
 
-export const MEMBERS = ['ann', 'bob', 'cat']
+export const MEMBERS = ['ann', 'bob', 'cat'] as const
 const { accept, release, reject, gap, renew } = ACKNOWLEDGE_TYPE
 const TYPE_NAMES = Object.keys(ACKNOWLEDGE_TYPE)
 /** Limits of this size are met exactly. */
@@ -74,7 +74,7 @@ export class Consumers {
     )
     const holder = step.pick(step.oneIn(4) ? [...this.#delivered.keys()] : holders)
     if (holder === undefined) return this.fetch(step)
-    const member = step.oneIn(10) ? step.pick(MEMBERS)! : holder
+    const member = step.oneIn(10) ? step.pick(MEMBERS) : holder
     const listed = this.#drawAcknowledgements(step, holder, types)
     const fields = {
       isRenewAck: !step.oneIn(5),
@@ -87,7 +87,7 @@ export class Consumers {
   }
 
   pipeline(step: Step): void {
-    const member = step.pick(MEMBERS)!
+    const member = step.pick(MEMBERS)
     step.say(`a fetch of ${member} will follow its next response at once`)
     this.#pipelining.add(member)
   }

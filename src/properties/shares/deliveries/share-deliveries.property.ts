@@ -69,7 +69,7 @@ export const property = stateful({
     keepFailing: {
       weight: 2,
       run(leader, step) {
-        const member = step.pick(MEMBERS)!
+        const member = step.pick(MEMBERS)
         for (let left = step.integer(2, 5); left > 0; left--) {
           step.say(`${member} releases all that it holds, and fetches`)
           leader.consumers.work(member, release)
@@ -81,7 +81,7 @@ export const property = stateful({
     reconnect: {
       weight: 6,
       run({ consumers }, step) {
-        const members = step.oneIn(4) ? MEMBERS : [step.pick(MEMBERS)!]
+        const members = step.oneIn(4) ? MEMBERS : [step.pick(MEMBERS)]
         const closes = !step.oneIn(4)
         step.say(`${members.join(', ')}: ${closes ? 'the connection closes' : 'a further connection opens'}`)
         for (const member of members) consumers.reconnect(member, closes)
@@ -248,7 +248,7 @@ function expireLocks({ cluster, model, services }: Leader, step: Step): void {
 /** The broker stops with whatever is in progress. Its connections are still open for a moment. */
 function stop(leader: Leader): void {
   leader.shutDown(() => {
-    leader.consumers.work(MEMBERS[0]!)
+    leader.consumers.work(MEMBERS[0])
     for (const member of MEMBERS) leader.consumers.reconnect(member)
     for (const { connection } of leader.requests.pending.values()) leader.requests.disconnect(connection)
   })
@@ -274,7 +274,7 @@ function drain(leader: Leader): void {
   leader.endStep(LOCK_MS)
   for (let round = 0; dataPartitions.some(lags); round++) {
     ensure(round < 100, () => `the group does not get beyond ${describeState(stateOf(dataPartitions.find(lags)!))}`)
-    consumers.work(MEMBERS[0]!)
+    consumers.work(MEMBERS[0])
     leader.endStep(round % 10 === 9 ? 2 * LOCK_MS : 2)
   }
   leader.times.checkBetweenSteps()

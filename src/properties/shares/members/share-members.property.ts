@@ -25,12 +25,12 @@ import { GROUP, ShareBroker } from '../broker/share-broker.ts'
 import { checkNoDeletedTopics, watchRecords } from './group-records.ts'
 import { checkAssigned, checkDeleted, groupOf, HEARTBEAT_MS, states, watchGroup } from './group-states.ts'
 
-const MEMBERS = ['ann', 'bob', 'cat', 'dan']
+const MEMBERS = ['ann', 'bob', 'cat', 'dan'] as const
 const SESSION_MS = 1000
 /** Longer than the retries of a call to the share coordinator. */
 const OUTAGE_MS = 60
 const TOPICS = ['jobs', 'mail']
-const SUBSCRIPTIONS = [['jobs'], TOPICS, ['mail', 'jobs', 'mail'], ['mail']]
+const SUBSCRIPTIONS = [['jobs'], TOPICS, ['mail', 'jobs', 'mail'], ['mail']] as const
 
 const invariants = [
   ...Object.values(groups),
@@ -87,7 +87,7 @@ export const property = stateful({
     leave: {
       weight: 8,
       run(broker, step) {
-        for (const member of step.oneIn(3) ? [step.pick(MEMBERS)!] : (groupOf(broker)?.members.keys() ?? [])) {
+        for (const member of step.oneIn(3) ? [step.pick(MEMBERS)] : (groupOf(broker)?.members.keys() ?? [])) {
           step.say(`${member} leaves`)
           heartbeat(broker, member, MEMBER_EPOCH.leave)
           broker.endStep()
@@ -182,12 +182,12 @@ function offsetsPartition({ partitions }: ShareBroker) {
 
 function sendHeartbeat(broker: ShareBroker, step: Step): void {
   const group = groupOf(broker)
-  const id = (step.oneIn(2) ? step.pick(group?.all ?? [])?.id : undefined) ?? step.pick(MEMBERS)!
+  const id = (step.oneIn(2) ? step.pick(group?.all ?? [])?.id : undefined) ?? step.pick(MEMBERS)
   const { epoch: own = MEMBER_EPOCH.join, previousEpoch = 1 } = group?.members.get(id) ?? {}
   const epoch = step.oneIn(4) ? step.pick([previousEpoch, previousEpoch, MEMBER_EPOCH.join, own + 1]) : own
   const fields = {
     ...((epoch === MEMBER_EPOCH.join || step.oneIn(5)) && {
-      subscribedTopicNames: step.oneIn(15) ? [] : step.pick(SUBSCRIPTIONS)!,
+      subscribedTopicNames: step.oneIn(15) ? [] : step.pick(SUBSCRIPTIONS),
     }),
     ...(step.oneIn(8) && { rackId: step.pick(['east', 'west']) }),
   }
