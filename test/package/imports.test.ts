@@ -49,8 +49,8 @@ test('every dependency is imported by a shipped file', () => {
   expect(dependencies.filter((dependency) => !packageImports.some(({ name }) => name === dependency))).toEqual([])
 })
 
-test('one dependency writes zip archives, and one reads them', () => {
-  expect(dependencies.filter((name) => /zip|zl$|flate|archiver/.test(name))).toEqual(['fflate', 'yauzl'])
+test('one dependency reads and writes zip archives', () => {
+  expect(dependencies.filter((name) => /zip|zl$|flate|archiver/.test(name))).toEqual(['@zip.js/zip.js'])
 })
 
 test('the package has one broker for Node, and one for the browser', () => {

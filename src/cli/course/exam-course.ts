@@ -35,7 +35,7 @@ const SEED_FILE = 'seed.txt'
 interface ExamFile {
   readonly name: string
   readonly about: Bilingual
-  readonly content: (exam: Exam, language: Language, plan: ExamPlan) => string | Uint8Array
+  readonly content: (exam: Exam, language: Language, plan: ExamPlan) => string | Promise<Uint8Array>
 }
 
 const files: readonly ExamFile[] = [
@@ -77,10 +77,8 @@ export async function examCourse(folder: string, options: ExamOptions): Promise<
   const plan = planOf(options)
   prepare(folder)
   const exam = await drawExam(plan, nodeHost())
-  writeAll(
-    folder,
-    files.map(({ name, content }) => [name, content(exam, language, plan)]),
-  )
+  const contents = files.map(async ({ name, content }) => [name, await content(exam, language, plan)] as const)
+  writeAll(folder, await Promise.all(contents))
   const { students, questions, open } = plan
   say(
     inBoth(

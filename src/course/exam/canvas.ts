@@ -3,7 +3,7 @@
  * from which a student gets one. Canvas has no field that only graders see, so the marking guides are left out.
  */
 
-import { strToU8, zipSync } from 'fflate'
+import { TextReader, Uint8ArrayWriter, ZipWriter } from '@zip.js/zip.js'
 import type { Language } from '../../lab/bilingual.ts'
 import type { DrawnQuestion } from '../../lab/quiz/draw-question.ts'
 import { LETTERS } from '../../lab/quiz/kind.ts'
@@ -16,7 +16,7 @@ import { feedbackHtml, html, questionHtml } from './question-html.ts'
 const DECLARATION = '<?xml version="1.0" encoding="UTF-8"?>'
 const OUTCOMES = '<outcomes><decvar maxvalue="100" minvalue="0" varname="SCORE" vartype="Decimal"/></outcomes>'
 
-export function canvasZip(exam: Exam, language: Language): Uint8Array {
+export async function canvasZip(exam: Exam, language: Language): Promise<Uint8Array> {
   // Canvas replaces an earlier import that has the same identifiers.
   const id = `samsa_${exam.code}_${language}`
   const file = `${id}/${id}.xml`
@@ -27,9 +27,17 @@ export function canvasZip(exam: Exam, language: Language): Uint8Array {
 <resources><resource identifier="${id}" type="imsqti_xmlv1p2" href="${file}"><file href="${file}"/></resource></resources>
 </manifest>
 `
-  const files = { 'imsmanifest.xml': strToU8(manifest), [file]: strToU8(assessment(exam, id, language)) }
   // A fixed date makes the same exam the same bytes.
-  return zipSync(files, { mtime: '2000-01-01T00:00:00' })
+  const options = {
+    lastModDate: new Date(2000, 0),
+    extendedTimestamp: false,
+    dataDescriptor: false,
+    useWebWorkers: false,
+  }
+  const zip = new ZipWriter(new Uint8ArrayWriter(), options)
+  await zip.add('imsmanifest.xml', new TextReader(manifest))
+  await zip.add(file, new TextReader(assessment(exam, id, language)))
+  return zip.close()
 }
 
 function assessment(exam: Exam, id: string, language: Language): string {

@@ -1,6 +1,6 @@
 /** The papers of an exam, and that its keys, Moodle's file and Canvas's file all agree with them. */
 
-import { strFromU8, unzipSync } from 'fflate'
+import { type FileEntry, TextWriter, Uint8ArrayReader, ZipReader } from '@zip.js/zip.js'
 import { XmlDocument, type XmlNode } from 'libxml2-wasm'
 import { beforeAll, expect, onTestFinished, test } from 'vitest'
 import { nodeHost } from '../../../src/campaign/node-host.ts'
@@ -84,10 +84,12 @@ test('Moodle gets a category for each kind, with the questions and keys of all p
   expect(quiz.find('//question[@type="essay"]/graderinfo')).toHaveLength(2)
 })
 
-test('Canvas gets a group for each kind, with the questions and keys of all papers', () => {
-  const files = unzipSync(canvasZip(exam, 'ko'))
-  const path = parsed(strFromU8(files['imsmanifest.xml']!)).get('//*[local-name()="file"]/@href')!.content
-  const quiz = parsed(strFromU8(files[path]!).replace(/ xmlns="[^"]*"/, ''))
+test('Canvas gets a group for each kind, with the questions and keys of all papers', async () => {
+  const entries = await new ZipReader(new Uint8ArrayReader(await canvasZip(exam, 'ko'))).getEntries()
+  const textOf = (name: string) =>
+    (entries.find(({ filename }) => filename === name) as FileEntry).getData(new TextWriter())
+  const path = parsed(await textOf('imsmanifest.xml')).get('//*[local-name()="file"]/@href')!.content
+  const quiz = parsed((await textOf(path)).replace(/ xmlns="[^"]*"/, ''))
   const textsOf = (item: XmlNode) => {
     const right = item.get('.//respcondition[setvar]//varequal')!.content
     return item
