@@ -12,6 +12,7 @@ import { BUSY_WAIT_MS } from '../../world/disk.ts'
 import type { LogOverrides } from './overrides.ts'
 import type { BatchMetadata, SequenceRange } from './producers/producer-entry.ts'
 import { isWholeSnapshot } from './producers/producer-snapshot.ts'
+import { isCutShort } from './segments/last-batch.ts'
 
 /** The startup steps that involve the clean-shutdown marker. */
 export type StartStep = 'remove-marker' | 'sync-log-directory' | 'load-logs'
@@ -150,6 +151,11 @@ export interface LogRules extends LogOverrides {
    */
   readonly keepsRecordsAfterDamage: boolean
   /**
+   * Whether a power loss explains the unflushed bytes at the end of a segment, which are fewer than their header announces. No checksum
+   * covers that length. If damage to it passed for a torn write, the log would lose this batch and all later segments.
+   */
+  readonly isCutShort: (bytes: Uint8Array) => boolean
+  /**
    * Whether the outcome of a transaction is unknown if unreadable batches may hold its marker, unless an intact index has it.
    * Otherwise the producer's next marker decides it, and `read_committed` consumers get aborted records or skip committed ones.
    */
@@ -254,6 +260,7 @@ export const logRules: LogRules = {
   reportsDamage: true,
   verifiesReads: true,
   keepsRecordsAfterDamage: true,
+  isCutShort,
   guessesNoOutcome: true,
   noticesLostSegments: true,
   isAhead: (segment, place) => segment.endOffset > place.offset,

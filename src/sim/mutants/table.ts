@@ -146,6 +146,7 @@ import { aReplicaMissesTheTombstone } from './log-replica-misses-the-tombstone.t
 import { swappedInNoOrder } from './log-swapped-in-no-order.ts'
 import { truncatedAtDamage } from './log-truncated-at-damage.ts'
 import { truncatedMarkerStillCounts } from './log-truncated-marker-still-counts.ts'
+import { wrongLengthLooksTorn } from './log-wrong-length-looks-torn.ts'
 import type { Mutant } from './mutant.ts'
 import { answersBeforeItPersists } from './raft-answers-before-it-persists.ts'
 import { overlappingVoterChanges } from './raft-overlapping-voter-changes.ts'
@@ -348,6 +349,7 @@ export const mutants: readonly Mutant[] = [
   automaticTopicIgnoresItsBroker,
   damageLooksLikeTheEnd,
   truncatedAtDamage,
+  wrongLengthLooksTorn,
   nextMarkerDecides,
   repairDiscardsItsCopies,
   jitterDelaysTheRoll,

@@ -42,6 +42,7 @@ testProperty(producers, [
 testProperty(damage, [
   'log-damage-looks-like-the-end',
   'log-truncated-at-damage',
+  'log-wrong-length-looks-torn',
   'log-next-marker-decides',
   'log-lost-segment-looks-compacted',
   'log-reads-not-verified',

@@ -50,6 +50,10 @@ export function splitBatches(bytes: Buffer): Buffer[] {
   return batches
 }
 
+export function isCompressed(batch: Buffer): boolean {
+  return (batch.readInt16BE(CHECKSUM_END) & 7) !== 0
+}
+
 /** Does not verify the checksum. Returns undefined if the batch is malformed. */
 export function parseBatch(bytes: Buffer): Batch | undefined {
   const attributes = bytes.readInt16BE(CHECKSUM_END)

@@ -8,7 +8,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { decodeMetadataRecord } from '../../../src/protocol/metadata-records/table.ts'
-import { LENGTH_END, splitBatches, storedRecords } from './batches.ts'
+import { isCompressed, LENGTH_END, splitBatches, storedRecords } from './batches.ts'
 import type { Damage, DamageKind } from './damages.ts'
 import { METADATA_TOPIC } from './ledger.ts'
 import { ALL_TOPICS, TOPICS } from './workload.ts'
@@ -53,7 +53,9 @@ function firstTornOffset(before: Buffer, { kind, bytes: after = Buffer.alloc(0) 
   const changed = splitBatches(before).find((batch, at) => kept[at]?.equals(batch) !== true)
   if (changed === undefined) return undefined
   const at = changed.byteOffset - before.byteOffset
-  const endsInIt = (kind === 'bytes' || kind === 'marker') && at + LENGTH_END + after.readInt32BE(at + 8) > after.length
+  // Only the length says where compressed records end.
+  const endsInIt =
+    kind === 'bytes' && isCompressed(changed) && at + LENGTH_END + after.readInt32BE(at + 8) > after.length
   return endsInIt || LIKE_POWER_LOSS.includes(kind) ? Number(changed.readBigInt64BE(0)) : undefined
 }
 

@@ -46,6 +46,7 @@ export async function recoverSegment(load: SegmentRecovery): Promise<number> {
   const { position } = await surveyBatches({
     ...load,
     stopsAtDamage: intactBytes !== undefined || !rules.keepsRecordsAfterDamage,
+    isCutShort: rules.isCutShort,
     isWhole: (bytes, at, end, position) =>
       intactBytes === undefined ? rules.isBatchWhole(bytes, at, end, world.codecs) : position + end - at <= intactBytes,
     onBatch(header, position, bytes, at) {

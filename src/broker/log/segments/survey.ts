@@ -3,7 +3,7 @@
  *
  * An invalid batch is _damage_ if it was flushed, if one wrong byte explains it, or if it is complete and no zeros in it look
  * like lost sectors. Otherwise it may be a torn write, and the survey ends there. No checksum covers a batch's base offset, length and
- * magic, so they are judged by the batches around it.
+ * magic, so they are judged by the batches around it, and at the end of the file by its own records (`last-batch.ts`).
  */
 
 import {
@@ -13,7 +13,6 @@ import {
   batchBaseOffset,
   batchBytes,
   batchLastOffset,
-  batchLastOffsetDelta,
   batchMagic,
   LOG_OVERHEAD,
   MAGIC,
@@ -24,6 +23,7 @@ import { checkBatchFrame } from '../../../protocol/record-batch-validation.ts'
 import { promised } from '../../../world/promises.ts'
 import type { World } from '../../../world/world.ts'
 import { type Damage, unknownBatches } from './damage.ts'
+import { countOffsets, looksLikeBatch } from './last-batch.ts'
 import { isInReach } from './roll.ts'
 import { markerIn, type Scan, scanBatches } from './scan.ts'
 import type { Segment } from './segment.ts'
@@ -49,6 +49,8 @@ export interface Survey {
   readonly stopsAtDamage?: boolean
   /** Whether the batch at `[at, end)` of the bytes, and at `position` of the file, is whole. Default: if its checksum matches. */
   readonly isWhole?: Scan['visit']
+  /** Whether the unflushed end of the file may be part of the longer batch that it announces. Default: always. */
+  readonly isCutShort?: (bytes: Uint8Array) => boolean
   /** Whether this batch may follow a gap that begins at `gapFrom`. */
   readonly mayFollowGap: (header: BatchHeader, gapFrom: number) => boolean
   /** Called for every valid batch, which is at `at` in the borrowed bytes. */
@@ -83,8 +85,8 @@ class Surveyor {
   readonly #until: number
   #position: number
   #offset: number
-  /** Whether the last batch overlaps the next one, of which either may have the wrong offset. */
-  #isOverlapped = false
+  /** Which of two overlapping batches the last visited one is. Either may have the wrong offset, and no power loss explains that. */
+  #overlapping: 'first' | 'second' | undefined
 
   constructor(survey: Survey) {
     this.#survey = survey
@@ -116,14 +118,13 @@ class Surveyor {
     if (this.#survey.isOver?.()) return false
     const header = readBatchHeader(bytes, at)
     const { baseOffset, lastOffset } = header
-    const wasOverlapped = this.#isOverlapped
-    this.#isOverlapped = false
+    this.#overlapping = this.#overlapping === 'first' ? 'second' : undefined
     if (baseOffset < this.#offset || lastOffset < baseOffset || !isInReach(segment.baseOffset, lastOffset)) return false
     if (baseOffset > this.#offset) {
-      if (wasOverlapped || !mayFollowGap(header, this.#offset)) return false
+      if (this.#overlapping !== undefined || !mayFollowGap(header, this.#offset)) return false
       const next = end + BATCH_HEADER_BYTES <= bytes.length ? batchBaseOffset(bytes, end) : Infinity
-      this.#isOverlapped = next <= lastOffset && next > this.#offset + lastOffset - baseOffset
-      if (this.#isOverlapped) return false
+      if (next <= lastOffset && next > this.#offset + lastOffset - baseOffset) this.#overlapping = 'first'
+      if (this.#overlapping !== undefined) return false
     }
     if (!(isWhole?.(bytes, at, end, position) ?? !checkBatchFrame(bytes, at, end, world.codecs.crc32c))) return false
     onBatch(header, position, bytes, at)
@@ -134,8 +135,7 @@ class Surveyor {
   /** The damage at the current position, or undefined if the survey ends there. */
   async #damage(): Promise<Damage | undefined> {
     const position = this.#position
-    const bytes = await this.#read(position, BATCH_HEADER_BYTES)
-    const header = readBatchHeader(bytes, 0)
+    const header = readBatchHeader(await this.#read(position, BATCH_HEADER_BYTES), 0)
     const isFlushed = this.#offset < this.#survey.flushedEnd
     const ofSize = await this.#withOneWrongByte(header, isFlushed)
     if (ofSize !== undefined) return ofSize
@@ -144,7 +144,7 @@ class Surveyor {
     const next = await this.nextBatch()
     const ofLength = await this.#withWrongLength(header, (next?.position ?? this.#until) - position)
     if (ofLength !== undefined) return ofLength
-    const end = isFlushed ? next : await this.#endUnlessTorn(header, batchLastOffsetDelta(bytes, 0), next)
+    const end = isFlushed ? next : await this.#endUnlessTorn(header, next)
     return end && unknownBatches(position, end.position, this.#offset, end.offset)
   }
 
@@ -152,21 +152,35 @@ class Surveyor {
    * The end of unflushed bytes that are wrong, unless a power loss explains them. That cuts a file short or leaves zeros in it. A valid
    * batch at the wrong offset may follow a gap whose marker was lost.
    */
-  async #endUnlessTorn(
-    header: BatchHeader,
-    lastDelta: number,
-    next: SurveyEnd | undefined,
-  ): Promise<SurveyEnd | undefined> {
-    const { baseOffset, recordCount, sizeBytes } = header
-    // The last batch has no next one to show where it ends. Its header must then agree with its place or with itself.
-    const isCounted = recordCount > 0 && lastDelta === recordCount - 1
-    const own = { position: this.#position + sizeBytes, offset: this.#offset + (isCounted ? recordCount : 1) }
-    const fits = sizeBytes >= BATCH_HEADER_BYTES && own.position <= this.#until
-    if (fits && this.#isValid(await this.#read(this.#position, sizeBytes))) return undefined
-    const end = next ?? (fits && (isCounted || baseOffset === this.#offset) ? own : undefined)
-    if (end === undefined || (await this.#hasZeroSector(header, end.position))) return undefined
-    const last = await this.#read(Math.max(end.position - TORN_END_BYTES, 0), TORN_END_BYTES)
-    return last.some((byte) => byte !== 0) ? end : undefined
+  async #endUnlessTorn(header: BatchHeader, next: SurveyEnd | undefined): Promise<SurveyEnd | undefined> {
+    if (this.#fits(header) && this.#isValid(await this.#read(this.#position, header.sizeBytes))) return undefined
+    for (const end of next === undefined ? await this.#endsOfLast(header) : [next]) {
+      const last = await this.#read(Math.max(end.position - TORN_END_BYTES, 0), TORN_END_BYTES)
+      if (last.some((byte) => byte !== 0) && !(await this.#hasZeroSector(header, end.position))) return end
+    }
+    return undefined
+  }
+
+  /** Where a batch may end if no valid one follows it, with the likelier place first. There is none in a cut batch or in garbage. */
+  async #endsOfLast(header: BatchHeader): Promise<SurveyEnd[]> {
+    const { world, segment, nextBase = 0, isCutShort } = this.#survey
+    const rest = await this.#read(this.#position, this.#until - this.#position)
+    const isInPlace = header.baseOffset >= this.#offset && isInReach(segment.baseOffset, header.baseOffset)
+    if (!isInPlace && !looksLikeBatch(rest)) return []
+    const isWhole = world.codecs.crc32c(rest, BATCH_FIELD.attributes, rest.length) === header.crc
+    if (header.sizeBytes > rest.length && !isWhole && isCutShort?.(rest) !== false) return []
+    const offset = nextBase > this.#offset ? nextBase : this.#offset + countOffsets(rest)
+    const ofFile = { position: this.#until, offset }
+    if (!this.#fits(header) || header.sizeBytes === rest.length) return [ofFile]
+    const position = this.#position + header.sizeBytes
+    const own = { position, offset: this.#offset + countOffsets(rest.subarray(0, header.sizeBytes)) }
+    const after = await this.#headerAt(position)
+    return after !== undefined && (this.#mayBeLater(after, 0) || looksLikeBatch(after)) ? [own] : [ofFile, own]
+  }
+
+  /** Whether a batch of this size can be at the current position. */
+  #fits({ sizeBytes }: BatchHeader): boolean {
+    return sizeBytes >= BATCH_HEADER_BYTES && this.#position + sizeBytes <= this.#until
   }
 
   /** Whether the bytes from the current batch to `end` are all zeros in some sector. Those of a right base offset do not count. */
@@ -183,7 +197,7 @@ class Surveyor {
   async #withOneWrongByte(header: BatchHeader, isFlushed: boolean): Promise<Damage | undefined> {
     const position = this.#position
     const end = position + header.sizeBytes
-    if (header.sizeBytes < BATCH_HEADER_BYTES || end > this.#until) return undefined
+    if (!this.#fits(header)) return undefined
     const after = await this.#headerAt(end)
     if (after !== undefined && !this.#mayBeLater(after, 0)) return undefined
     const { codecs } = this.#survey.world
@@ -202,7 +216,7 @@ class Surveyor {
       const next = after === undefined ? this.#survey.nextBase : batchBaseOffset(after, 0)
       // The offset may be right, after a gap whose marker a power loss has taken.
       const isGap = header.baseOffset > this.#offset && isInReach(this.#survey.segment.baseOffset, header.baseOffset)
-      const mayBeRight = !isFlushed && isGap && !this.#isOverlapped
+      const mayBeRight = !isFlushed && isGap && this.#overlapping === undefined
       const isWrong =
         next === undefined ? differInOneBit(header.baseOffset, this.#offset) : next === batchLastOffset(batch, 0) + 1
       if (mayBeRight && !isWrong) return undefined

@@ -5,8 +5,15 @@
 
 import { CLEAN_SHUTDOWN_MARKER, CLEANED_OFFSETS, RECOVERY_POINTS } from '../../../broker/log/directory/file-names.ts'
 import { GAPS_MARKER } from '../../../broker/log/files.ts'
+import { hasZeroSector } from '../../../broker/log/segments/wrong-byte.ts'
 import { joined } from '../../../protocol/bytes.ts'
-import { batchBaseOffset, batchLastOffset, batchLeaderEpoch } from '../../../protocol/record-batch.ts'
+import {
+  BATCH_FIELD,
+  batchBaseOffset,
+  batchCompression,
+  batchLastOffset,
+  batchLeaderEpoch,
+} from '../../../protocol/record-batch.ts'
 import { assignOffsets } from '../../../protocol/record-batch-patch.ts'
 import { encodeUtf8 } from '../../../protocol/utf8.ts'
 import type { LogBackup } from './log-backup.ts'
@@ -101,6 +108,11 @@ export const logDefects = {
     apply: flipFlushed,
     isKept: true,
   },
+  'rotten-end': {
+    summary: 'with several wrong bytes in the last batch of an unflushed segment',
+    apply: changeUnflushed,
+    isKept: true,
+  },
   'zeroed-batch': inBatch('with zeros in place of a batch', (batch) => batch.fill(0)),
   'earlier-offset': inBatch(
     'with a batch that repeats offsets',
@@ -173,6 +185,30 @@ function flipFlushed(backup: LogBackup, at: number): number | undefined {
   const endOffset = batchLastOffset(backup.batches.at(-1)!, 0) + 1
   backup.files.set(path, joined([...batches.slice(0, -1), flipped(last.slice(), at, CHECKED_FROM)]))
   if (!backup.isClean) backup.markCrashed(endOffset)
+  const previous = batches.at(-2)
+  return previous === undefined ? backup.offsetOf(path) : batchLastOffset(previous, 0) + 1
+}
+
+/** Only the batch itself shows where it ends. The wrong bytes are in its checksum and in a field that says where that is. */
+function changeUnflushed(backup: LogBackup, at: number): number | undefined {
+  const path = backup.pick('.log', at)
+  if (path === undefined) return undefined
+  const batches = batchesOf(backup.files.get(path)!)
+  const last = batches.at(-1)!.slice()
+  const { batchLength, lastOffsetDelta, recordCount, crc } = BATCH_FIELD
+  // A longer length of compressed records cannot be told from a file that is cut short, nor can zeros from a lost sector.
+  const fields = [
+    lastOffsetDelta,
+    recordCount,
+    ...(batchCompression(last, 0) === 'none' ? [batchLength, batchLength] : []),
+  ]
+  const position = backup.files.get(path)!.length - last.length
+  if (hasZeroSector(last, position) || last.subarray(-16).every((byte) => byte === 0)) return undefined
+  for (const index of [fields[(at >> 3) % fields.length]! + ((at >> 5) % 4), crc, crc + 3])
+    last[index]! ^= 1 + ((at >> 7) % 255)
+  backup.files.set(path, joined([...batches.slice(0, -1), last]))
+  backup.remove([CLEANED_OFFSETS])
+  backup.markCrashed(0)
   const previous = batches.at(-2)
   return previous === undefined ? backup.offsetOf(path) : batchLastOffset(previous, 0) + 1
 }

@@ -126,6 +126,8 @@ export class LogRestorer {
     const { backup, lostFrom, compacts, at, interruption, choose } = trialOf(source, defect)
     const options = { rules: this.#rules, name: backup.name, isCompacted: source.backup.hasGaps || compacts, at }
     let step: LogStep = { kind: 'load', snapshots: lastIntactSnapshot(source.backup, backup) }
+    // The offsets of a damaged batch after a gap are not known.
+    const endOffset = source.backup.hasGaps ? undefined : original.endOffset
     let wasInterrupted = false
     const report = (outcome: LogRestoration['outcome']): void => {
       const stop = backup.isClean ? 'a clean shutdown' : 'a crash'
@@ -153,7 +155,7 @@ export class LogRestorer {
       return DONE
     }
     const work = async (world: World, disk: SimDisk) => {
-      const log = await repaired(await SpareLog.load(world, options), lostFrom, { backup, defect })
+      const log = await repaired(await SpareLog.load(world, options), lostFrom, { backup, defect, endOffset })
       if (wasInterrupted) return DONE
       await inspect(log, disk)
       const snapshots = listSnapshots(world.disk, backup.name)
@@ -205,13 +207,15 @@ function describeStep(step: LogStep): string {
 async function repaired(
   spare: SpareLog,
   lostFrom: number | undefined,
-  first?: { readonly backup: LogBackup; readonly defect: LogDefect },
+  first?: { readonly backup: LogBackup; readonly defect: LogDefect; readonly endOffset: number | undefined },
 ): Promise<SpareLog> {
   const { log } = spare
   const from = log.segments.flatMap(({ damage }) => damage)[0]?.header.baseOffset ?? log.damage.from
   if (first !== undefined && (from !== undefined || first.defect.isKept)) {
     const cut = log.segments.find(({ file }) => file.size < (first.backup.files.get(file.path)?.length ?? 0))
     if (cut !== undefined) throw new Error(`the broker truncates ${cut.file.path} because of one damaged batch`)
+    if (first.defect.isKept && log.endOffset < (first.endOffset ?? 0))
+      throw new Error(`the log ends at ${log.endOffset} instead of ${first.endOffset} because of one damaged batch`)
   }
   if (from === undefined) return spare
   if (lostFrom === undefined || from < lostFrom)
