@@ -5,6 +5,9 @@ import { expect, test } from 'vitest'
 import { samsaProgram } from '../../src/cli/program.ts'
 import { expectParts } from '../support/page-parts.ts'
 
+/** Fewer are quicker to read again than to look up. */
+const REPEATED_OPTIONS_MIN = 4
+
 const help = new Help()
 const program = samsaProgram([], () => undefined)
 
@@ -16,7 +19,7 @@ const sharedOptions = program.commands
 test('the page has the help of every command', () => {
   expect(sharedOptions).toHaveLength(4)
   return expectParts('reference/commands.md', {
-    overview: () => `\n${commandTable(program)}\n`,
+    overview: () => `\n${overview()}\n`,
     'shared options': () => `\n${table('option', sharedOptions.map(optionRow))}\n`,
     commands: () => `\n${program.commands.flatMap((command) => section(command, '##')).join('\n\n')}\n`,
   })
@@ -36,51 +39,55 @@ function section(command: Command, level: string): readonly string[] {
   const description = prose(command.description())
   const aliases = command.aliases().map(code).join(' or ')
   const described = help.visibleArguments(command)
-  const subcommands = command.commands.map((subcommand) => link(subcommand.name(), subcommand))
+  const subcommands = command.commands.map(link)
   return [
     `${level} ${fullName(command)}`,
     `${description.replace(/^./, (first) => first.toUpperCase())}.${aliases && ` It is also called ${aliases}.`}`,
-    `\`\`\`text\n${fullName(command)} ${command.usage()}\n\`\`\``,
-    table(
-      'argument',
-      described.map((argument) => [code(argument.name()), help.argumentDescription(argument)]),
-    ),
+    command.registeredArguments.length === 0 ? '' : `\`\`\`text\n${fullName(command)} ${command.usage()}\n\`\`\``,
+    ...described.map((argument) => `${code(argument.name())}: ${prose(help.argumentDescription(argument))}.`),
     ...optionTables(command),
     subcommands.length === 0 ? '' : `Commands: ${subcommands.join(', ')}.`,
     ...command.commands.flatMap((subcommand) => section(subcommand, `${level}#`)),
   ].filter((paragraph) => paragraph !== '')
 }
 
+/** An option that the shared ones or the previous subcommand describe is only named. */
 function optionTables(command: Command): readonly string[] {
   const options = command.options.filter(({ hidden }) => !hidden)
-  const shared = options.filter(isShared).map(({ long }) => code(long!))
-  const own = options.filter((option) => !isShared(option))
+  const siblings = command.parent === program ? [] : (command.parent?.commands ?? [])
+  const previous = siblings[siblings.indexOf(command) - 1]
+  const shared = options.filter((option) => isAmong(option, sharedOptions))
+  const alike = options.filter((option) => !shared.includes(option) && isAmong(option, previous?.options ?? []))
+  const repeated = alike.length >= REPEATED_OPTIONS_MIN ? alike : []
+  const own = options.filter((option) => !shared.includes(option) && !repeated.includes(option))
   const groups = help.groupItems(own, own, ({ helpGroupHeading }) => helpGroupHeading ?? '')
+  const names = (members: readonly Option[]) => members.map(({ long }) => code(long!)).join(', ')
   return [
-    shared.length === 0 ? '' : `[Shared options](#shared-options): ${shared.join(', ')}.`,
     ...[...groups].flatMap(([heading, members]) => [prose(heading), table('option', members.map(optionRow))]),
+    repeated.length === 0 ? '' : `As for ${link(previous!)}: ${names(repeated)}.`,
+    shared.length === 0 ? '' : `[Shared options](#shared-options): ${names(shared)}.`,
   ]
 }
 
-/** An option under a heading stays there, because the heading says when it applies. */
-function isShared(option: Option): boolean {
+/** Returns false for an option under a heading, which must stay there because the heading says when it applies. */
+function isAmong(option: Option, others: readonly Option[]): boolean {
   const isSame = (other: Option) => optionRow(other).join() === optionRow(option).join()
-  return option.helpGroupHeading === undefined && sharedOptions.some(isSame)
+  return option.helpGroupHeading === undefined && others.some(isSame)
 }
 
 function optionRow(option: Option): readonly [term: string, meaning: string] {
   return [code(option.flags), help.optionDescription(option)]
 }
 
-function commandTable({ commands }: Command): string {
-  return table(
-    'command',
-    commands.map((command) => [link(fullName(command), command), command.description()]),
-  )
+/** A link to each command, in the groups of `samsa --help`. */
+function overview(): string {
+  return [...Map.groupBy(program.commands, (command) => command.helpGroup())]
+    .map(([heading, members]) => `- **${heading}** ${members.map(link).join(', ')}`)
+    .join('\n')
 }
 
-function link(text: string, command: Command): string {
-  return `[${code(text)}](#${fullName(command).replaceAll(' ', '-')})`
+function link(command: Command): string {
+  return `[${code(command.name())}](#${fullName(command).replaceAll(' ', '-')})`
 }
 
 /** The columns are not aligned, so that a changed help text changes one line. */

@@ -69,17 +69,10 @@ function byReason(settings: readonly Setting[]): string {
 }
 
 function atRuntime(): string {
-  const hasNoEffect = (name: string) => settingsWithoutEffect.some(({ settings }) => name in settings)
-  const items = (['cluster-wide', 'per-broker'] as const).flatMap((mode) => {
-    const names = [...settingCatalog.keys()].filter((name) => updateMode(name) === mode).sort()
+  const items = (['cluster-wide', 'per-broker'] as const).map((mode) => {
+    const names = [...settingCatalog.keys()].filter((name) => name in all && updateMode(name) === mode).sort()
     const scope = mode === 'cluster-wide' ? 'For all brokers or one' : 'For one broker'
-    return [
-      `- **${scope}:** ${names
-        .filter((name) => name in all)
-        .map(code)
-        .join(', ')}`,
-      `- **${scope}, without effect:** ${names.filter(hasNoEffect).map(code).join(', ')}`,
-    ]
+    return `- **${scope}:** ${names.map(code).join(', ')}`
   })
   return `\n${items.join('\n')}\n`
 }
