@@ -91,7 +91,7 @@ export function makeParts(options: PartsOptions): Parts {
     ? new Counters({ clock: world.clock, image, nodeId, isActiveController: (): boolean => controller.isActive })
     : undefined
   // The quorum needs separate connections. Responses are ordered, so a registration that waits for its commit would
-  // otherwise block the fetch that commits it.
+  // otherwise block the fetch that commits it. Kafka separates them too.
   const quorumPeers = new Peers({ traffic: counters?.quorum.channel, ...poolSettings(options, 'toControllers') })
   const peers = new Peers(poolSettings(options, 'toControllers'))
   const slowPeers = new Peers(poolSettings(options, 'toControllers'))

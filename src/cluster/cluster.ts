@@ -337,10 +337,11 @@ export class Cluster {
    * Moves the brokers' wall clock forward. When this resolves, retention and compaction have run, and idle producer
    * ids, unused offsets and empty groups have expired. Transactions that are past their timeout are aborted, and unused
    * transactional ids and the record locks of share groups have expired.
-   * Sessions and other timeouts are durations, and are not moved.
    *
-   * Your own clients still stamp records with the machine's time; `client` and `produce` use the cluster's. @throws
-   * {ClusterError} if the duration is invalid
+   * Sessions and other timeouts are not moved, because the clocks of your clients cannot move with them, and every healthy
+   * client would look dead. Your own clients still stamp records with the machine's time; `client` and `produce` use the cluster's.
+   *
+   * @throws {ClusterError} if the duration is invalid
    */
   async advance(duration: Duration | number): Promise<void> {
     this.#assertUsable()

@@ -1,7 +1,10 @@
 /**
  * Schedules metadata snapshots, one at a time: after a number of bytes or an interval (KIP-630), and after a start that
- * replayed many records (docs/internals/decisions/0016-snapshot-after-a-long-start.md). Retention runs after each
- * snapshot and once a minute.
+ * replayed many records. Retention runs after each snapshot and once a minute.
+ *
+ * Kafka takes no snapshot after a start, but KIP-630 lets each node choose. Each restart after a kill writes two records per
+ * partition, so without it each start would take longer than the last. A snapshot at a clean shutdown would not help a node that is
+ * killed, and one with more partitions than the records that it replaces would not pay off.
  */
 
 import { METADATA_PARTITION } from '../../protocol/constants.ts'

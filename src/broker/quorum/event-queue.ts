@@ -3,7 +3,11 @@
  *
  * The queue starts held, and is held while an event is handled; `release` starts the next one. Its length is bounded by
  * the number of connections, because each has one request in flight.
- * See docs/internals/decisions/0010-one-event-at-a-time.md.
+ *
+ * It stays held while a vote is persisted or the log is truncated. A vote that is granted before it is durable may be cast twice
+ * (Raft §5.2), and a partly truncated log must not be used. If other events ran meanwhile, each step would need states such as "voted,
+ * but not durable yet". The price is that a node with a slow disk responds to nothing for that long. Flushes of the log and the
+ * download of a snapshot do not hold the queue.
  */
 
 import { assert } from '../../world/assert.ts'

@@ -2,6 +2,9 @@
  * Derives the start offset of the metadata log from its file names; there is no checkpoint for it. It is 0 if nothing
  * was deleted, and otherwise the end of the first snapshot from which the segments continue.
  *
+ * As in Kafka, it needs no checkpoint, because its start only moves to the end of a snapshot that is already durable. After a
+ * crash it may start at an earlier snapshot than before. That is harmless, because the records in between are committed.
+ *
  * Segments covered by a snapshot are removed without a sync in between, so a power loss can bring back an older segment
  * but not the next one. Segments before such a gap are not part of the log. Recovery would otherwise mistake the gap
  * for the log end and drop the committed records after it. Source: KIP-630.

@@ -12,7 +12,7 @@ const accepted: readonly Partial<Record<Field, RegExp>>[] = [
   // Kafka raises the epoch, or creates the id, before the record is committed.
   { state: /^pending PrepareEpochFence.*level 1/, request: /verify|Produce|TxnOffsetCommit/, sender: /current|next/ },
   { state: /^pending first Empty/, request: /^DescribeTransactions/, samsa: /TRANSACTIONAL_ID_NOT_FOUND/ },
-  // Kafka takes a fenced producer's request for a retry, and gives it the epoch of its successor (decision 0027).
+  // Kafka takes a fenced producer's request for a retry, and gives it the epoch of its successor (src/broker/differences.md).
   {
     state: /Complete(Commit|Abort), protocol 1/,
     request: /^EndTxn .* v5/,

@@ -4,7 +4,7 @@
  *
  * The checks, their order and their codes match Kafka's `ReplicationControlManager.alterPartition`.
  * `partition-change.ts` computes the resulting state. Unlike in Kafka, INELIGIBLE_REPLICA raises the partition epoch,
- * which voids delayed copies of the request, and INVALID_UPDATE_VERSION may follow an accepted change (decision 0017).
+ * which voids delayed copies of the request, and INVALID_UPDATE_VERSION may follow an accepted change (`src/broker/differences.md`).
  */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'

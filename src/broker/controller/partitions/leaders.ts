@@ -22,7 +22,11 @@ import { changesOfTopic, type Serves } from './surroundings.ts'
 
 /**
  * Fences brokers and moves their leaderships away. Brokers that expire together are fenced together, so that one does
- * not hand its partitions to another ([0019](../../../../docs/internals/decisions/0019-silent-brokers-together.md)).
+ * not hand its partitions to another.
+ *
+ * Kafka 4.2 fences them one by one. A new controller gives dead brokers a fresh session too, so a live one that is cut off may then be
+ * fenced first. The dead ones keep the ISR at `min.insync.replicas`, and the only replica that has lost nothing does not become
+ * eligible. That can still happen here if the sessions expire at different times.
  */
 export function fenceBrokers(controller: Decider, brokerIds: readonly number[], done: Decided): void {
   const finish = (leaving: readonly number[]) =>

@@ -1,4 +1,4 @@
-/** The risks of shared memory (decision 0031), with a real broker, real sockets and real threads. */
+/** The risks of shared memory (`src/real/decompression/README.md`), with a real broker, real sockets and real threads. */
 
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { configOf } from '../../../../src/properties/fixtures/log-fixture.ts'
