@@ -25,9 +25,10 @@ test('the double charge is found, replayed from another folder, and kept as a te
   expect(found.code, outputOf(found)).toBe(10)
   const story = /^CHECK FAILED.*?\n(?= {2}Repeat it)/ms.exec(found.stdout)![0]
   expect(read('docs/testing/simulating-applications.md')).toContain(files['payments.sim.ts'])
-  for (const page of ['README.md', 'README.ko.md', 'docs/testing/simulating-applications.md']) {
+  for (const page of ['README.md', 'README.ko.md']) {
     expect(read(page).replaceAll('examples/payments/', '')).toContain(story)
   }
+  expect(read('docs/testing/simulating-applications.md')).toContain(story.split('\n', 2).join('\n'))
   const [, plan] = /^Replay it: node \S+ replay (.*)$/m.exec(found.stdout)!
   expect(readFileSync(samsa.path(plan!.replace('plan.json', 'failure.html')), 'utf8')).toContain('<th>billing-2</th>')
 

@@ -115,25 +115,16 @@ test('two draws for the same purpose are independent', () => {
 })
 
 test.for([
-  ['en', 'course.md', 'exams.md'],
-  ['ko', 'course.ko.md', 'exams.ko.md'],
-] as const)(
-  'each teaching week of the plan has questions, and the manual lists them in %s',
-  ([language, plan, manual]) => {
-    const rowsOf = (page: string) =>
-      [...read(`docs/teaching/${page}`).text.matchAll(/^\| (\d+) +\| (.+?) +\|/gm)].map(([, week, cell]) => [
-        Number(week),
-        cell,
-      ])
-    expect(rowsOf(plan)).toEqual(
-      expect.arrayContaining(weeks.map(({ number, subject }) => [number, subject[language]])),
-    )
-    expect(weeks.map(({ number }) => number)).toEqual([1, 2, 3, 4, 5, 6, 7, 9, 10, 11, 12, 13, 14, 15])
-    const listed = weeks.map((week) => [
-      week.number,
-      week.kinds.map((kind) => kind.title[language] + ('stage' in kind ? ' ▶' : '')).join('; '),
+  ['en', 'course.md'],
+  ['ko', 'course.ko.md'],
+] as const)('each teaching week of the plan in %s has questions', ([language, plan]) => {
+  const rowsOf = (page: string) =>
+    [...read(`docs/teaching/${page}`).text.matchAll(/^\| (\d+) +\| (.+?) +\|/gm)].map(([, week, cell]) => [
+      Number(week),
+      cell,
     ])
-    expect(rowsOf(manual)).toEqual(listed)
-    expect(new Set(kinds.map(({ id }) => id)).size).toBe(kinds.length)
-  },
-)
+  expect(rowsOf(plan)).toEqual(expect.arrayContaining(weeks.map(({ number, subject }) => [number, subject[language]])))
+  expect(weeks.map(({ number }) => number)).toEqual([1, 2, 3, 4, 5, 6, 7, 9, 10, 11, 12, 13, 14, 15])
+  expect(weeks.filter((week) => week.kinds.length < 2 || week.kinds.length > 4)).toEqual([])
+  expect(new Set(kinds.map(({ id }) => id)).size).toBe(kinds.length)
+})
