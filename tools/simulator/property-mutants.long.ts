@@ -15,7 +15,7 @@ import { correctRules, type Rules } from '../../src/broker/rules.ts'
 import { selectedBy } from '../../src/properties/harness/selection.ts'
 import { properties } from '../../src/properties/table.ts'
 import type { Mutant } from '../../src/sim/mutants/mutant.ts'
-import { allRules } from '../../src/sim/mutants/rules.ts'
+import { rulesWith } from '../../src/sim/mutants/mutant.ts'
 import { mutants } from '../../src/sim/mutants/table.ts'
 import { count, median, print, program, seed } from '../runner/program.ts'
 
@@ -53,7 +53,7 @@ print(`The median is ${median(times)} s. ${mutants.length - times.length} others
 
 /** Only the parts that have a suite. */
 function partsOf(mutant: Mutant): string[] {
-  const rules = mutant.replace(allRules)
+  const rules = rulesWith(mutant)
   return (Object.keys(correctRules) as (keyof Rules)[])
     .filter((key) => rules[key] !== correctRules[key])
     .map((key) => `broker/${folders[key] ?? key}`)

@@ -7,7 +7,8 @@
 
 import type { Chooser } from '../../sim/draws/chooser.ts'
 import type { Mutant } from '../../sim/mutants/mutant.ts'
-import { allRules, type Rules } from '../../sim/mutants/rules.ts'
+import { rulesWith } from '../../sim/mutants/mutant.ts'
+import type { Rules } from '../../sim/mutants/rules.ts'
 import { type Bilingual, inBoth, type Language } from '../bilingual.ts'
 import type { RecordedScene } from '../recording/recorded-scene.ts'
 import type { Scene } from '../scenes/scene.ts'
@@ -96,7 +97,7 @@ export const wrong = (value: Value, en: string, ko: string): Misconception => ({
 
 /** What `answerWith` gives under the rules of a mutant. */
 export function ofMutant(mutant: Mutant, answerWith: (rules: Rules) => Value, en: string, ko: string): Misconception {
-  return { mutant: mutant.name, ...wrong(answerWith(mutant.replace(allRules)), en, ko) }
+  return { mutant: mutant.name, ...wrong(answerWith(rulesWith(mutant)), en, ko) }
 }
 
 /** One of a fixed set of outcomes. `when` is shown to a student who has chosen it by mistake. */

@@ -2,6 +2,7 @@
 
 import { Broker } from '../../broker/broker.ts'
 import { BROKER_PORT, CONTROLLER_PORT } from '../../sim/devices/ports.ts'
+import { rulesWith } from '../../sim/mutants/mutant.ts'
 import { mutantNamed } from '../../sim/mutants/table.ts'
 import { voterWatch } from '../recording/voter-watch.ts'
 import { CLUSTER, inCluster, nodesIn, type SceneNode } from '../scenes/scene.ts'
@@ -26,7 +27,7 @@ export function nodeProgram(
         clusterId: CLUSTER_IDS[cluster === scene.nodes[0]!.cluster ? 0 : 1],
         // No scene wipes the disk of a controller.
         isNewNode: true,
-        rules: scene.mutants.reduce((rules, name) => mutantNamed(name)!.replace(rules), rulesOf(String(id))),
+        rules: scene.mutants.reduce((rules, name) => rulesWith(mutantNamed(name)!, rules), rulesOf(String(id))),
         watchQuorum: (stateNow, logNow) => {
           if (voters.length > 1 && roles.includes('controller'))
             watchVoter(id, voterWatch(stateNow, logNow, world.clock))

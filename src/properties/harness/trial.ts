@@ -3,7 +3,9 @@
 import * as fc from 'fast-check'
 import { type Cause, isSameCause } from '../../search/ledger/cause.ts'
 import type { Mutant } from '../../sim/mutants/mutant.ts'
-import { allRules, type Rules } from '../../sim/mutants/rules.ts'
+import { rulesWith } from '../../sim/mutants/mutant.ts'
+import type { Rules } from '../../sim/mutants/rules.ts'
+import { allRules } from '../../sim/mutants/rules.ts'
 import { type CaseResult, runCase } from './case.ts'
 import { failureCause } from './failure-cause.ts'
 import type { Property } from './property.ts'
@@ -47,7 +49,7 @@ export class Trial {
   constructor(property: Property, options: TrialOptions) {
     this.property = property
     this.options = options
-    this.#rules = options.mutant?.replace(allRules) ?? allRules
+    this.#rules = options.mutant ? rulesWith(options.mutant) : allRules
     this.reached = new Map(property.states.map((state) => [state, 0]))
   }
 

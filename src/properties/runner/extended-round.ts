@@ -2,7 +2,7 @@
 
 import { Guard } from '../../extension/guard.ts'
 import { loadExtension } from '../../extension/load-extension.ts'
-import { allRules } from '../../sim/mutants/rules.ts'
+import { rulesWith } from '../../sim/mutants/mutant.ts'
 import type { Description, Property } from '../harness/property.ts'
 import { ownProperty } from './own-property.ts'
 
@@ -25,7 +25,7 @@ export class ExtendedRound {
         // The round has no verdict any more, so shrinking it would be a waste.
         if (this.mistake !== undefined) return
         this.#guard = newGuard()
-        const rules = mutant === null ? context.rules : this.#guard.planted(mutant)!.replace(allRules)
+        const rules = mutant === null ? context.rules : rulesWith(this.#guard.planted(mutant)!)
         return property.check(input, { ...context, rules })
       },
     }

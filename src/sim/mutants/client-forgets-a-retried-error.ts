@@ -14,5 +14,5 @@ export const forgetsARetriedError: Mutant = {
     'S51 a transaction reports what happened',
     'S53 a commit reports what happened',
   ],
-  replace: (rules) => ({ ...rules, client: { ...rules.client, remembersRetriedErrors: false } }),
+  replace: () => ({ client: { remembersRetriedErrors: false } }),
 }

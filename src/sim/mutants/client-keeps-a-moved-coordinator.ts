@@ -9,5 +9,5 @@ export const keepsAMovedCoordinator: Mutant = {
   source: 'constructed',
   fault: 'a request to a coordinator that fails',
   invariants: ['S50 clients follow their coordinators'],
-  replace: (rules) => ({ ...rules, client: { ...rules.client, findsMovedCoordinator: false } }),
+  replace: () => ({ client: { findsMovedCoordinator: false } }),
 }

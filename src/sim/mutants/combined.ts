@@ -1,6 +1,7 @@
 /** Several mutants at once. Their names are joined with `+`, and stand wherever the name of one does. */
 
 import type { Mutant } from './mutant.ts'
+import { rulesWith } from './mutant.ts'
 import { allRules } from './rules.ts'
 
 const AND = '+'
@@ -27,7 +28,7 @@ export function combinedMutant(name: string, single: (name: string) => Mutant | 
     source: listed('source', '; '),
     fault: listed('fault', '; '),
     invariants: all.flatMap(({ invariants }) => invariants),
-    replace: (rules) => all.reduce((planted, each) => each.replace(planted), rules),
+    replace: (rules) => all.reduce((planted, each) => rulesWith(each, planted), rules),
   }
 }
 
@@ -38,5 +39,5 @@ export function replacedRules(mutant: Mutant): readonly string[] {
     if (typeof one !== 'object' || one === null) return [path.join('.')]
     return Object.entries(one).flatMap(([name, rule]) => differences(rule, Object(other)[name], [...path, name]))
   }
-  return differences(allRules, mutant.replace(allRules), [])
+  return differences(allRules, rulesWith(mutant), [])
 }

@@ -17,5 +17,5 @@ export const aCommitOnOneReplica: Mutant = {
     // Transaction coordinators have the same rule.
     'S12 responses agree with the transaction state',
   ],
-  replace: (rules) => ({ ...rules, coordinator: { ...rules.coordinator, isCommitted: () => true } }),
+  replace: () => ({ coordinator: { isCommitted: () => true } }),
 }

@@ -18,5 +18,5 @@ export const servedBeforeLoaded: Mutant = {
     'L6 groups get stable',
     'S67 share states are stored as requested',
   ],
-  replace: (rules) => ({ ...rules, coordinator: { ...rules.coordinator, waitsForLoading: false } }),
+  replace: () => ({ coordinator: { waitsForLoading: false } }),
 }

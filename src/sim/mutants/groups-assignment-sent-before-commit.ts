@@ -10,5 +10,5 @@ export const assignmentSentBeforeItIsCommitted: Mutant = {
   fault: 'none: a response on the wire shows it',
   topology: { controllers: 1, brokers: 3 },
   invariants: ['S16 one partition has one owner'],
-  replace: (rules) => ({ ...rules, groups: { ...rules.groups, tellsCommittedOnly: false } }),
+  replace: () => ({ groups: { tellsCommittedOnly: false } }),
 }

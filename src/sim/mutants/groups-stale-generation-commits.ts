@@ -14,5 +14,5 @@ export const aSleeperCommits: Mutant = {
     'commit-lost',
     'order-processed-twice',
   ],
-  replace: (rules) => ({ ...rules, groups: { ...rules.groups, commitProblem: () => undefined } }),
+  replace: () => ({ groups: { commitProblem: () => undefined } }),
 }

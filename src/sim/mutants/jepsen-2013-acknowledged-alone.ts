@@ -15,5 +15,5 @@ export const acknowledgedAlone: Mutant = {
     'S1 leaders have what is committed',
     'S9 the high watermark follows the fetches',
   ],
-  replace: (rules) => ({ ...rules, replication: { ...rules.replication, hasEnoughInSync: () => true } }),
+  replace: () => ({ replication: { hasEnoughInSync: () => true } }),
 }

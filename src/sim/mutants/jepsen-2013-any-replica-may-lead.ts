@@ -15,5 +15,5 @@ export const anyReplicaMayLead: Mutant = {
     'S3 in-sync replicas have what is committed',
     'S21 leaders are elected by the rules',
   ],
-  replace: (rules) => ({ ...rules, controller: { ...rules.controller, mayElectUncleanly: () => true } }),
+  replace: () => ({ controller: { mayElectUncleanly: () => true } }),
 }

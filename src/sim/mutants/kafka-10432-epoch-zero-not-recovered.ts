@@ -8,5 +8,5 @@ export const epochZeroNotRecovered: Mutant = {
   source: 'KAFKA-10432',
   fault: 'a crash while the log has unflushed records of its first epoch',
   invariants: ['S20 a damaged log is recovered', 'S20 storage refinement'],
-  replace: (rules) => ({ ...rules, log: { ...rules.log, isEpoch: (leaderEpoch) => leaderEpoch > 0 } }),
+  replace: () => ({ log: { isEpoch: (leaderEpoch) => leaderEpoch > 0 } }),
 }

@@ -14,5 +14,5 @@ export const markerOutlivesTheStart: Mutant = {
     'S1 acknowledged records survive',
     'S5 consistent read',
   ],
-  replace: (rules) => ({ ...rules, log: { ...rules.log, startSteps: ['load-logs', 'remove-marker'] } }),
+  replace: () => ({ log: { startSteps: ['load-logs', 'remove-marker'] } }),
 }

@@ -10,5 +10,5 @@ export const leadsAgainInItsEpoch: Mutant = {
   fault: 'the leader loses power or is killed, and restarts quickly',
   topology: { controllers: 3 },
   invariants: ['S6 election safety', 'S3 leader completeness', 'S2 log matching'],
-  replace: (rules) => ({ ...rules, quorum: { ...rules.quorum, leadsAgainAfterRestart: true } }),
+  replace: () => ({ quorum: { leadsAgainAfterRestart: true } }),
 }

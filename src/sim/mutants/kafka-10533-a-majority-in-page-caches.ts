@@ -16,5 +16,5 @@ export const majorityInPageCaches: Mutant = {
     'S7 metadata matching',
     'S6 election safety',
   ],
-  replace: (rules) => ({ ...rules, quorum: { ...rules.quorum, heldEnd: (log) => log.endOffset } }),
+  replace: () => ({ quorum: { heldEnd: (log) => log.endOffset } }),
 }

@@ -9,5 +9,5 @@ export const answeredBeforeFlushed: Mutant = {
   source: 'KAFKA-10533',
   fault: 'a power loss right after a response',
   invariants: ['S3 leader completeness', 'S1 acknowledged records survive', 'S1 committed by a majority'],
-  replace: (rules) => ({ ...rules, quorum: { ...rules.quorum, heldEnd: (log) => log.endOffset } }),
+  replace: () => ({ quorum: { heldEnd: (log) => log.endOffset } }),
 }

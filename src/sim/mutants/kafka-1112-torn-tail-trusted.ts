@@ -16,11 +16,7 @@ export const tornTailTrusted: Mutant = {
     'S1 acknowledged records survive',
     'the broker starts on what it left',
   ],
-  replace: (rules) => ({
-    ...rules,
-    log: {
-      ...rules.log,
-      isBatchWhole: (bytes, at, end) => batchMagic(bytes, at) === MAGIC && batchBytes(bytes, at) === end - at,
-    },
+  replace: () => ({
+    log: { isBatchWhole: (bytes, at, end) => batchMagic(bytes, at) === MAGIC && batchBytes(bytes, at) === end - at },
   }),
 }

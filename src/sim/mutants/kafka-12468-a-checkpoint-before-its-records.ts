@@ -10,8 +10,5 @@ export const aCheckpointBeforeItsRecords: Mutant = {
   fault: 'a group that reads while the mirror is behind',
   topology: { services: ['mirror'] },
   invariants: ['checkpoints follow their records', 'translated offsets skip nothing'],
-  replace: (rules) => ({
-    ...rules,
-    mirror: { ...rules.mirror, translate: (run, upstream) => run.downstream + upstream - run.upstream },
-  }),
+  replace: () => ({ mirror: { translate: (run, upstream) => run.downstream + upstream - run.upstream } }),
 }

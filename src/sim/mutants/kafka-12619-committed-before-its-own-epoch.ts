@@ -10,8 +10,5 @@ export const committedBeforeItsOwnEpoch: Mutant = {
   fault: 'several elections in a row, in which some leaders reach only a minority',
   topology: { controllers: 3 },
   invariants: ['S3 leader completeness', 'S1 committed by a majority', 'S2 log matching', 'S7 metadata matching'],
-  replace: (rules) => ({
-    ...rules,
-    quorum: { ...rules.quorum, mayCommit: (offset, epochStart) => offset >= epochStart },
-  }),
+  replace: () => ({ quorum: { mayCommit: (offset, epochStart) => offset >= epochStart } }),
 }

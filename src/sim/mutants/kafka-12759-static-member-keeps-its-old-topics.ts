@@ -9,5 +9,5 @@ export const staticMemberKeepsItsOldTopics: Mutant = {
   source: 'KAFKA-12759',
   fault: 'a static member is restarted with other topics',
   invariants: ['S16 rebalances have a cause'],
-  replace: (rules) => ({ ...rules, groups: { ...rules.groups, keepsAssignment: () => true } }),
+  replace: () => ({ groups: { keepsAssignment: () => true } }),
 }

@@ -10,5 +10,5 @@ export const aLeaderThatNeverSyncs: Mutant = {
   fault: 'the group leader crashes or pauses between two requests',
   topology: { controllers: 1, brokers: 1, workloads: ['order-processing'] },
   invariants: ['L6 groups get stable'],
-  replace: (rules) => ({ ...rules, groups: { ...rules.groups, removesWhoNeverSyncs: false } }),
+  replace: () => ({ groups: { removesWhoNeverSyncs: false } }),
 }

@@ -10,5 +10,5 @@ export const unknownOutcomeReportedAsFailure: Mutant = {
   fault: 'a lost response, and then a timeout or a refusal',
 
   invariants: ['S51 a send reports what happened'],
-  replace: (rules) => ({ ...rules, client: { ...rules.client, remembersUnknownAttempts: false } }),
+  replace: () => ({ client: { remembersUnknownAttempts: false } }),
 }

@@ -9,5 +9,5 @@ export const markersCompactedByKey: Mutant = {
   source: 'analogous to KAFKA-14055',
   fault: 'none: compaction and transactions',
   invariants: ['S20 a damaged log is recovered', 'S19 compaction', 'L7 logs are compacted'],
-  replace: (rules) => ({ ...rules, log: { ...rules.log, isCompactedByKey: () => true } }),
+  replace: () => ({ log: { isCompactedByKey: () => true } }),
 }

@@ -10,8 +10,5 @@ export const metadataTrimmedLikeATopic: Mutant = {
   fault: 'none: a log that is long enough to be trimmed',
   topology: { controllers: 3 },
   invariants: ['S22 snapshots'],
-  replace: (rules) => ({
-    ...rules,
-    quorum: { ...rules.quorum, trimmedStart: (_snapshotEnd, committedEnd) => committedEnd },
-  }),
+  replace: () => ({ quorum: { trimmedStart: (_snapshotEnd, committedEnd) => committedEnd } }),
 }

@@ -15,5 +15,5 @@ export const anImageWithAHole: Mutant = {
     'S7 metadata matching',
     'assertions of the broker hold',
   ],
-  replace: (rules) => ({ ...rules, metadata: { ...rules.metadata, afterFailedApply: 'go-on' } }),
+  replace: () => ({ metadata: { afterFailedApply: 'go-on' } }),
 }

@@ -22,5 +22,5 @@ export const goesOnAfterAFailedApply: Mutant = {
     'S21 heartbeats get their due',
     'S32 topic changes',
   ],
-  replace: (rules) => ({ ...rules, controller: { ...rules.controller, afterFailedApply: () => 'go-on' } }),
+  replace: () => ({ controller: { afterFailedApply: () => 'go-on' } }),
 }

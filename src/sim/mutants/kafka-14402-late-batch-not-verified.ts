@@ -11,8 +11,5 @@ export const lateBatchNotVerified: Mutant = {
   fault: 'none: a Produce request arrives outside its transaction',
   topology: withLateRequests(1),
   invariants: ['S14 no orphaned transactions'],
-  replace: (rules) => ({
-    ...rules,
-    verification: { ...rules.verification, asksCoordinator: (addsPartition) => addsPartition },
-  }),
+  replace: () => ({ verification: { asksCoordinator: (addsPartition) => addsPartition } }),
 }

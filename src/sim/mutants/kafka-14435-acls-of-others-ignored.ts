@@ -11,11 +11,7 @@ export const aclsOfOthersIgnored: Mutant = {
   fault: 'no fault',
   topology: secured(1),
   invariants: ['S41 ACLs are enforced'],
-  replace: (rules) => ({
-    ...rules,
-    authorization: {
-      ...rules.authorization,
-      permits: ({ isAllowed, isDenied }, allowsEveryone) => !isDenied && (isAllowed || allowsEveryone),
-    },
+  replace: () => ({
+    authorization: { permits: ({ isAllowed, isDenied }, allowsEveryone) => !isDenied && (isAllowed || allowsEveryone) },
   }),
 }

@@ -10,8 +10,5 @@ export const snapshotNamedAfterItsLastRecord: Mutant = {
   fault: 'a snapshot is written',
   topology: { controllers: 3 },
   invariants: ['S22 snapshots', 'S7 metadata matching', 'assertions of the broker hold'],
-  replace: (rules) => ({
-    ...rules,
-    snapshots: { ...rules.snapshots, idOf: ({ offset, epoch }) => ({ endOffset: offset, epoch }) },
-  }),
+  replace: () => ({ snapshots: { idOf: ({ offset, epoch }) => ({ endOffset: offset, epoch }) } }),
 }

@@ -10,5 +10,5 @@ export const watermarkBeforeTheCut: Mutant = {
   fault: 'a leader with unreplicated records is replaced and becomes a follower',
   topology: { controllers: 1, brokers: 3 },
   invariants: ['S9 shown is committed', 'S2 committed records stay'],
-  replace: (rules) => ({ ...rules, replication: { ...rules.replication, learnsWhileParted: true } }),
+  replace: () => ({ replication: { learnsWhileParted: true } }),
 }

@@ -11,5 +11,5 @@ export const secondBatchOvertakesTheFirst: Mutant = {
   fault: 'none: the verification of the first of two batches fails',
   topology: withLateRequests(1),
   invariants: ['S10 transactions begin with their first batch'],
-  replace: (rules) => ({ ...rules, log: { ...rules.log, overtakesUnverified: () => false } }),
+  replace: () => ({ log: { overtakesUnverified: () => false } }),
 }

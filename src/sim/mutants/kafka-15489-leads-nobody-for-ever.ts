@@ -10,5 +10,5 @@ export const leadsNobodyForEver: Mutant = {
   fault: 'a leader that stays cut off from the other voters',
   topology: { controllers: 3 },
   invariants: ['L3 isolated leaders resign', 'L3 the quorum has a leader and keeps it'],
-  replace: (rules) => ({ ...rules, quorum: { ...rules.quorum, resignsWithoutMajority: false } }),
+  replace: () => ({ quorum: { resignsWithoutMajority: false } }),
 }

@@ -14,5 +14,5 @@ export const anUncleanStopTakenForClean: Mutant = {
     'S3 in-sync replicas have what is committed',
     'S1 leaders have what is committed',
   ],
-  replace: (rules) => ({ ...rules, controller: { ...rules.controller, wasStoppedCleanly: () => true } }),
+  replace: () => ({ controller: { wasStoppedCleanly: () => true } }),
 }

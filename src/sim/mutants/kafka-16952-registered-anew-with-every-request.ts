@@ -10,5 +10,5 @@ export const registeredAgainWithEveryRequest: Mutant = {
   fault: 'the response to a registration is lost',
   topology: { controllers: 3, brokers: 3 },
   invariants: ['S21 registration answers', 'S21 brokers are fenced and unfenced for a reason'],
-  replace: (rules) => ({ ...rules, controller: { ...rules.controller, isSameIncarnation: () => false } }),
+  replace: () => ({ controller: { isSameIncarnation: () => false } }),
 }

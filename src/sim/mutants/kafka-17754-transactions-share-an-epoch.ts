@@ -15,5 +15,5 @@ export const transactionsShareAnEpoch: Mutant = {
     'S12 responses agree with the transaction state',
     'S12 late requests',
   ],
-  replace: (rules) => ({ ...rules, transactions: { ...rules.transactions, endsWithNewEpoch: () => false } }),
+  replace: () => ({ transactions: { endsWithNewEpoch: () => false } }),
 }

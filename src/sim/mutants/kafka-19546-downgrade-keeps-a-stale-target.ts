@@ -9,5 +9,5 @@ export const downgradeKeepsAStaleTarget: Mutant = {
   source: 'KAFKA-19546; KAFKA-20273',
   fault: 'a static member is restarted with the classic protocol and other topics',
   invariants: ['L6 partitions find a reader'],
-  replace: (rules) => ({ ...rules, groups: { ...rules.groups, isTargetCurrent: () => true } }),
+  replace: () => ({ groups: { isTargetCurrent: () => true } }),
 }

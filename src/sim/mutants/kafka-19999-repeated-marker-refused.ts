@@ -12,10 +12,8 @@ export const repeatedMarkerRefused: Mutant = {
   fault: 'none: a marker is sent twice',
   topology: withLateRequests(1),
   invariants: ['S30 transactional produces'],
-  replace: (rules) => ({
-    ...rules,
+  replace: () => ({
     log: {
-      ...rules.log,
       isMarkerFenced: ({ markerEpoch, newestEpoch, isBumped }) =>
         isBumped ? markerEpoch <= newestEpoch : markerEpoch < newestEpoch,
     },

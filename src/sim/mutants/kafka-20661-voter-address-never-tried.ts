@@ -10,5 +10,5 @@ export const voterAddressNeverTried: Mutant = {
   fault: 'a voter reports another address',
   topology: { controllers: 3, brokers: 0, changesVoters: true },
   invariants: ['S6 voters change as requested'],
-  replace: (rules) => ({ ...rules, controller: { ...rules.controller, probesMovedVoters: false } }),
+  replace: () => ({ controller: { probesMovedVoters: false } }),
 }

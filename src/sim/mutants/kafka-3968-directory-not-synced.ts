@@ -9,5 +9,5 @@ export const directoryNotSynced: Mutant = {
   source: 'KAFKA-3968; fsync(2)',
   fault: 'a power loss after a segment was rolled and flushed',
   invariants: ['S20 files are durable when they count', 'S1 acknowledged records survive', 'S20 storage refinement'],
-  replace: (rules) => ({ ...rules, log: { ...rules.log, flushSteps: ['sync-segments', 'checkpoint-epochs'] } }),
+  replace: () => ({ log: { flushSteps: ['sync-segments', 'checkpoint-epochs'] } }),
 }

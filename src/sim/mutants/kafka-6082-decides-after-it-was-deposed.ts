@@ -19,5 +19,5 @@ export const decidesAfterItWasDeposed: Mutant = {
     'S7 metadata matching',
     'assertions of the broker hold',
   ],
-  replace: (rules) => ({ ...rules, quorum: { ...rules.quorum, mayAppend: () => true } }),
+  replace: () => ({ quorum: { mayAppend: () => true } }),
 }

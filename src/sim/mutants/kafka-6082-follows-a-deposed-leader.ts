@@ -15,5 +15,5 @@ export const followsADeposedLeader: Mutant = {
     'S2 log matching',
     'assertions of the broker hold',
   ],
-  replace: (rules) => ({ ...rules, quorum: { ...rules.quorum, isDeposed: () => false } }),
+  replace: () => ({ quorum: { isDeposed: () => false } }),
 }

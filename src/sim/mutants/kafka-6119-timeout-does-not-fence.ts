@@ -11,5 +11,5 @@ export const timeoutDoesNotFence: Mutant = {
   fault: 'a producer pauses for longer than its transaction timeout',
   topology: withTransactions(1),
   invariants: ['S12 transaction states have a cause'],
-  replace: (rules) => ({ ...rules, transactions: { ...rules.transactions, fencesAtTimeout: false } }),
+  replace: () => ({ transactions: { fencesAtTimeout: false } }),
 }

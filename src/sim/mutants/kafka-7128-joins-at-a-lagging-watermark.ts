@@ -10,8 +10,5 @@ export const joinsAtALaggingWatermark: Mutant = {
   fault: 'a change of leader while a follower is out of sync',
   topology: { controllers: 1, brokers: 3 },
   invariants: ['S3 in-sync replicas have what is committed', 'S21 leaders propose the right ISR'],
-  replace: (rules) => ({
-    ...rules,
-    replication: { ...rules.replication, mayJoinIsr: (followerEnd, highWatermark) => followerEnd >= highWatermark },
-  }),
+  replace: () => ({ replication: { mayJoinIsr: (followerEnd, highWatermark) => followerEnd >= highWatermark } }),
 }

@@ -16,8 +16,5 @@ export const theSameLeaderAgain: Mutant = {
     'L7 expired records go',
     'S7 replicas follow the image',
   ],
-  replace: (rules) => ({
-    ...rules,
-    replication: { ...rules.replication, isNewLeader: (known, latest) => latest.leaderId !== known.leaderId },
-  }),
+  replace: () => ({ replication: { isNewLeader: (known, latest) => latest.leaderId !== known.leaderId } }),
 }

@@ -15,5 +15,5 @@ export const aRequestOfAnEarlierLife: Mutant = {
     'S21 brokers are fenced and unfenced for a reason',
     'S21 ISRs change for a reason',
   ],
-  replace: (rules) => ({ ...rules, controller: { ...rules.controller, isBrokerEpochCurrent: () => true } }),
+  replace: () => ({ controller: { isBrokerEpochCurrent: () => true } }),
 }

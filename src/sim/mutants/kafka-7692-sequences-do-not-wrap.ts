@@ -15,5 +15,5 @@ export const sequencesDoNotWrap: Mutant = {
     'L2 everything is answered',
     'S30 produces',
   ],
-  replace: (rules) => ({ ...rules, log: { ...rules.log, sequenceAfter: (sequence, count) => sequence + count } }),
+  replace: () => ({ log: { sequenceAfter: (sequence, count) => sequence + count } }),
 }

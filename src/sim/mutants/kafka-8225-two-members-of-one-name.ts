@@ -9,5 +9,5 @@ export const twoMembersOfOneName: Mutant = {
   source: 'KAFKA-8225; KIP-345',
   fault: 'a static member is restarted',
   invariants: ['S16 one partition has one owner'],
-  replace: (rules) => ({ ...rules, groups: { ...rules.groups, replacesStaticMembers: false } }),
+  replace: () => ({ groups: { replacesStaticMembers: false } }),
 }

@@ -11,5 +11,5 @@ export const markerDoesNotRenewProducer: Mutant = {
   fault: 'none: a transaction is open for a while',
   topology: withLateRequests(1),
   invariants: ['S30 described producers', 'S10 producers expire on time'],
-  replace: (rules) => ({ ...rules, log: { ...rules.log, timestampAfterMarker: (_marker, last) => last } }),
+  replace: () => ({ log: { timestampAfterMarker: (_marker, last) => last } }),
 }

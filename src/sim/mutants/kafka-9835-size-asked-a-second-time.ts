@@ -15,5 +15,5 @@ export const sizeAskedASecondTime: Mutant = {
     'S30 fetches',
     'S20 a damaged log is recovered',
   ],
-  replace: (rules) => ({ ...rules, log: { ...rules.log, shownEnd: (_upTo, segmentEnd) => segmentEnd } }),
+  replace: () => ({ log: { shownEnd: (_upTo, segmentEnd) => segmentEnd } }),
 }

@@ -14,5 +14,5 @@ export const tornProducerSnapshotBelieved: Mutant = {
     'S20 storage refinement',
     'S10 idempotence',
   ],
-  replace: (rules) => ({ ...rules, log: { ...rules.log, isSnapshotWhole: () => true } }),
+  replace: () => ({ log: { isSnapshotWhole: () => true } }),
 }

@@ -15,11 +15,7 @@ export const cutToTheHighWatermark: Mutant = {
     'S1 leaders have what is committed',
     'S2 followers truncate only what diverges',
   ],
-  replace: (rules) => ({
-    ...rules,
-    replication: {
-      ...rules.replication,
-      truncationEnd: (_leader, _own, { endOffset, highWatermark }) => Math.min(endOffset, highWatermark),
-    },
+  replace: () => ({
+    replication: { truncationEnd: (_leader, _own, { endOffset, highWatermark }) => Math.min(endOffset, highWatermark) },
   }),
 }

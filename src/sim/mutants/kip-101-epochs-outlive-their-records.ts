@@ -9,5 +9,5 @@ export const epochsOutliveTheirRecords: Mutant = {
   source: 'KIP-101; KIP-107',
   fault: 'none: retention or DeleteRecords',
   invariants: ['S20 storage refinement', 'S20 a damaged log is recovered', 'assertions of the broker hold'],
-  replace: (rules) => ({ ...rules, log: { ...rules.log, forgetsEpochsBelowStart: false } }),
+  replace: () => ({ log: { forgetsEpochsBelowStart: false } }),
 }

@@ -19,5 +19,5 @@ export const oneOffsetTwoRecords: Mutant = {
     'S1 leaders have what is committed',
     'S10 idempotence',
   ],
-  replace: (rules) => ({ ...rules, replication: { ...rules.replication, haveParted: () => false } }),
+  replace: () => ({ replication: { haveParted: () => false } }),
 }

@@ -15,5 +15,5 @@ export const progressOfASkippedEpoch: Mutant = {
     'S4 acknowledged by enough replicas',
     'S9 the high watermark follows the fetches',
   ],
-  replace: (rules) => ({ ...rules, replication: { ...rules.replication, forgetsFollowersInNewEpoch: false } }),
+  replace: () => ({ replication: { forgetsFollowersInNewEpoch: false } }),
 }

@@ -9,8 +9,5 @@ export const deletionAcknowledgedBeforeItIsPersisted: Mutant = {
   source: 'KIP-107; UnifiedLog.maybeIncrementLogStartOffset in Apache Kafka',
   fault: 'a kill or power loss after DeleteRecords was acknowledged',
   invariants: ['S20 checkpoints are true', 'S1 deletions last'],
-  replace: (rules) => ({
-    ...rules,
-    replication: { ...rules.replication, deletionSteps: ['flush', 'move-start'] },
-  }),
+  replace: () => ({ replication: { deletionSteps: ['flush', 'move-start'] } }),
 }

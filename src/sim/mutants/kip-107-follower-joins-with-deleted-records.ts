@@ -10,5 +10,5 @@ export const followerJoinsWithDeletedRecords: Mutant = {
   fault: 'a follower is down while records of an idle partition are deleted',
   topology: { controllers: 1, brokers: 3 },
   invariants: ['S1 deletions last'],
-  replace: (rules) => ({ ...rules, replication: { ...rules.replication, hasAppliedDeletions: () => true } }),
+  replace: () => ({ replication: { hasAppliedDeletions: () => true } }),
 }

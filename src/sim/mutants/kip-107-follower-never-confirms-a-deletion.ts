@@ -10,5 +10,5 @@ export const followerNeverConfirmsADeletion: Mutant = {
   fault: 'none; records of a replicated partition are deleted',
   topology: { controllers: 1, brokers: 3 },
   invariants: ['L1 followers confirm the log start', 'L2 timeouts have a cause'],
-  replace: (rules) => ({ ...rules, replication: { ...rules.replication, confirmedStart: () => 0 } }),
+  replace: () => ({ replication: { confirmedStart: () => 0 } }),
 }

@@ -10,11 +10,7 @@ export const allowOverridesDeny: Mutant = {
   fault: 'no fault',
   topology: secured(1),
   invariants: ['S41 ACLs are enforced', 'S32 only requests change topics'],
-  replace: (rules) => ({
-    ...rules,
-    authorization: {
-      ...rules.authorization,
-      permits: ({ hasAcls, isAllowed }, allowsEveryone) => (hasAcls ? isAllowed : allowsEveryone),
-    },
+  replace: () => ({
+    authorization: { permits: ({ hasAcls, isAllowed }, allowsEveryone) => (hasAcls ? isAllowed : allowsEveryone) },
   }),
 }

@@ -10,5 +10,5 @@ export const fullDiskKeepsLeading: Mutant = {
   fault: 'a disk that stays full',
   invariants: ['L1 a partition is writable while enough replicas have room'],
   topology: { controllers: 1, brokers: 3 },
-  replace: (rules) => ({ ...rules, replication: { ...rules.replication, reportsFullDisk: false } }),
+  replace: () => ({ replication: { reportsFullDisk: false } }),
 }

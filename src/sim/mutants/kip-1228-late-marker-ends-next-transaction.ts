@@ -11,8 +11,5 @@ export const lateMarkerEndsNextTransaction: Mutant = {
   fault: 'none: a marker is repeated during the next transaction',
   topology: withLateRequests(1),
   invariants: ['S12 transactions are atomic'],
-  replace: (rules) => ({
-    ...rules,
-    log: { ...rules.log, isMarkerFenced: ({ markerEpoch, newestEpoch }) => markerEpoch < newestEpoch },
-  }),
+  replace: () => ({ log: { isMarkerFenced: ({ markerEpoch, newestEpoch }) => markerEpoch < newestEpoch } }),
 }

@@ -10,5 +10,5 @@ export const replicationIsThrottled: Mutant = {
   fault: 'no fault',
   topology: secured(3),
   invariants: ['S42 clients are throttled for a cause'],
-  replace: (rules) => ({ ...rules, quotas: { ...rules.quotas, isExempt: () => false } }),
+  replace: () => ({ quotas: { isExempt: () => false } }),
 }

@@ -9,8 +9,5 @@ export const commitFromBeforeTheAssignment: Mutant = {
   source: 'KIP-1251',
   fault: 'a commit that arrives after its member has received a partition',
   invariants: ['S16 errors have a cause', 'S17 dead generations commit nothing'],
-  replace: (rules) => ({
-    ...rules,
-    groups: { ...rules.groups, isKeptSince: (_, assignmentEpoch) => assignmentEpoch !== undefined },
-  }),
+  replace: () => ({ groups: { isKeptSince: (_, assignmentEpoch) => assignmentEpoch !== undefined } }),
 }

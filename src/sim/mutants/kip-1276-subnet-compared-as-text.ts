@@ -10,5 +10,5 @@ export const subnetComparedAsText: Mutant = {
   fault: 'no fault',
   topology: secured(1),
   invariants: ['S41 ACLs are enforced'],
-  replace: (rules) => ({ ...rules, authorization: { ...rules.authorization, matchesSubnets: false } }),
+  replace: () => ({ authorization: { matchesSubnets: false } }),
 }

@@ -11,10 +11,6 @@ export const windowTooLong: Mutant = {
   topology: secured(1),
   invariants: ['S42 quotas are enforced', 'S42 connection rates are limited'],
   replace: (rules) => ({
-    ...rules,
-    quotas: {
-      ...rules.quotas,
-      throttleMs: (amount, windowMs, quota) => rules.quotas.throttleMs(amount, windowMs + 10_000, quota),
-    },
+    quotas: { throttleMs: (amount, windowMs, quota) => rules.quotas.throttleMs(amount, windowMs + 10_000, quota) },
   }),
 }

@@ -10,5 +10,5 @@ export const mutedForTooLong: Mutant = {
   fault: 'no fault',
   topology: secured(1),
   invariants: ['L9 muting ends'],
-  replace: (rules) => ({ ...rules, quotas: { ...rules.quotas, mutedUs: (throttleMs) => throttleMs * 1_000_000 } }),
+  replace: () => ({ quotas: { mutedUs: (throttleMs) => throttleMs * 1_000_000 } }),
 }

@@ -10,5 +10,5 @@ export const throttledButNotMuted: Mutant = {
   fault: 'no fault',
   topology: secured(1),
   invariants: ['S42 quotas are enforced'],
-  replace: (rules) => ({ ...rules, quotas: { ...rules.quotas, mutedUs: () => 0 } }),
+  replace: () => ({ quotas: { mutedUs: () => 0 } }),
 }

@@ -10,5 +10,5 @@ export const forwardedWithoutValidation: Mutant = {
   fault: 'none: a value that only the broker can refuse',
   topology: { controllers: 1, brokers: 3, features: { administration: true } },
   invariants: ['S32 a broker validates its own settings'],
-  replace: (rules) => ({ ...rules, metadata: { ...rules.metadata, validatesOwnSettings: false } }),
+  replace: () => ({ metadata: { validatesOwnSettings: false } }),
 }

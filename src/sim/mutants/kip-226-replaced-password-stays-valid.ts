@@ -11,5 +11,5 @@ export const replacedPasswordStaysValid: Mutant = {
   fault: 'no fault',
   topology: secured(1),
   invariants: ['S40 logins are verified'],
-  replace: (rules) => ({ ...rules, authentication: { ...rules.authentication, followsChangedSettings: false } }),
+  replace: () => ({ authentication: { followsChangedSettings: false } }),
 }

@@ -10,5 +10,5 @@ export const fetchSessionOutlivesItsAcl: Mutant = {
   fault: 'no fault',
   topology: secured(1),
   invariants: ['S41 ACLs are enforced'],
-  replace: (rules) => ({ ...rules, authorization: { ...rules.authorization, checksFetchSession: 'on-creation' } }),
+  replace: () => ({ authorization: { checksFetchSession: 'on-creation' } }),
 }

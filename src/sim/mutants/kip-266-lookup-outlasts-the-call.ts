@@ -10,5 +10,5 @@ export const lookupOutlastsTheCall: Mutant = {
   fault: 'a broker that is unreachable during a lookup',
 
   invariants: ['L10 client calls end in time'],
-  replace: (rules) => ({ ...rules, client: { ...rules.client, limitsLookups: false } }),
+  replace: () => ({ client: { limitsLookups: false } }),
 }

@@ -20,11 +20,5 @@ export const anEndWithoutItsEpoch: Mutant = {
     'S20 problems have a cause',
     'S3 in-sync replicas have what is committed',
   ],
-  replace: (rules) => ({
-    ...rules,
-    replication: {
-      ...rules.replication,
-      haveParted: (follower, leader) => leader.endOffset < follower.endOffset,
-    },
-  }),
+  replace: () => ({ replication: { haveParted: (follower, leader) => leader.endOffset < follower.endOffset } }),
 }

@@ -12,5 +12,5 @@ export const deletionTakesCoveringAcls: Mutant = {
   fault: 'no fault',
   topology: { ...secured(1), features: { security: 'acls', administration: true } },
   invariants: ['S43 only requests change security', 'S43 security changes take effect'],
-  replace: (rules) => ({ ...rules, controller: { ...rules.controller, patternTypeToDelete: () => MATCH } }),
+  replace: () => ({ controller: { patternTypeToDelete: () => MATCH } }),
 }

@@ -9,5 +9,5 @@ export const appendTimeToldAndNotGiven: Mutant = {
   source: 'KIP-32',
   fault: 'none: a topic with message.timestamp.type=LogAppendTime',
   invariants: ['S5 timestamps'],
-  replace: (rules) => ({ ...rules, log: { ...rules.log, givesAppendTime: () => false } }),
+  replace: () => ({ log: { givesAppendTime: () => false } }),
 }

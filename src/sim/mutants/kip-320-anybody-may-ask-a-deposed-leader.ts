@@ -21,5 +21,5 @@ export const anybodyMayAskADeposedLeader: Mutant = {
     'L2 answers come when they can',
     'S30 fetches',
   ],
-  replace: (rules) => ({ ...rules, replication: { ...rules.replication, epochProblem: () => undefined } }),
+  replace: () => ({ replication: { epochProblem: () => undefined } }),
 }

@@ -11,5 +11,5 @@ export const fencedProducerGetsAnEpoch: Mutant = {
   fault: 'none: a fenced instance asks for the next epoch',
   topology: withLateRequests(1),
   invariants: ['S12 transaction states have a cause', 'S12 responses agree with the transaction state', 'S15 fencing'],
-  replace: (rules) => ({ ...rules, transactions: { ...rules.transactions, isCurrentEpoch: () => true } }),
+  replace: () => ({ transactions: { isCurrentEpoch: () => true } }),
 }

@@ -15,5 +15,5 @@ export const numbersUsedTwice: Mutant = {
     'lost-write',
     'S51 producers number their batches',
   ],
-  replace: (rules) => ({ ...rules, client: { ...rules.client, beginsNewEpoch: false } }),
+  replace: () => ({ client: { beginsNewEpoch: false } }),
 }

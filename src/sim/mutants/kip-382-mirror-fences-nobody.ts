@@ -10,5 +10,5 @@ export const mirrorFencesNobody: Mutant = {
   fault: 'a mirror that is killed, or whose write times out',
   topology: { services: ['mirror'] },
   invariants: ['a mirror fences its predecessors', 'the last copies are in order'],
-  replace: (rules) => ({ ...rules, mirror: { ...rules.mirror, keepsProducerId: false } }),
+  replace: () => ({ mirror: { keepsProducerId: false } }),
 }

@@ -10,5 +10,5 @@ export const resumedByCounting: Mutant = {
   fault: 'a mirror that is killed, and a record in the copy that it does not expect',
   topology: { services: ['mirror'] },
   invariants: ['mirrored records keep their order', 'the mirror catches up'],
-  replace: (rules) => ({ ...rules, mirror: { ...rules.mirror, isCopy: () => true } }),
+  replace: () => ({ mirror: { isCopy: () => true } }),
 }

@@ -10,8 +10,5 @@ export const translatedOneTooFar: Mutant = {
   fault: 'none: a group in the middle of a partition',
   topology: { services: ['mirror'] },
   invariants: ['translated offsets skip nothing'],
-  replace: (rules) => ({
-    ...rules,
-    mirror: { ...rules.mirror, translate: (run, upstream) => rules.mirror.translate(run, upstream + 1) },
-  }),
+  replace: (rules) => ({ mirror: { translate: (run, upstream) => rules.mirror.translate(run, upstream + 1) } }),
 }

@@ -9,5 +9,5 @@ export const validationSetsLogLevels: Mutant = {
   fault: 'none: a request that only validates',
   topology: { controllers: 1, brokers: 3, features: { administration: true } },
   invariants: ['S32 log levels'],
-  replace: (rules) => ({ ...rules, metadata: { ...rules.metadata, setsLogLevels: () => true } }),
+  replace: () => ({ metadata: { setsLogLevels: () => true } }),
 }

@@ -10,5 +10,5 @@ export const servedWithoutAHandshake: Mutant = {
   fault: 'no fault',
   topology: secured(1),
   invariants: ['S40 only sessions are served'],
-  replace: (rules) => ({ ...rules, authentication: { ...rules.authentication, isServedBeforeHandshake: () => true } }),
+  replace: () => ({ authentication: { isServedBeforeHandshake: () => true } }),
 }

@@ -11,5 +11,5 @@ export const pendingOffsetsIgnored: Mutant = {
   fault: 'none: offsets are fetched between TxnOffsetCommit and the marker',
   topology: withLateRequests(1),
   invariants: ['S17 committed positions stay'],
-  replace: (rules) => ({ ...rules, offsets: { ...rules.offsets, isUnstable: () => false } }),
+  replace: () => ({ offsets: { isUnstable: () => false } }),
 }

@@ -11,5 +11,5 @@ export const zombieCommitsInATransaction: Mutant = {
   fault: 'none: a former member commits offsets in a transaction',
   topology: withLateRequests(1),
   invariants: ['S17 dead generations commit nothing'],
-  replace: (rules) => ({ ...rules, offsets: { ...rules.offsets, fencesTransactionsByGeneration: false } }),
+  replace: () => ({ offsets: { fencesTransactionsByGeneration: false } }),
 }

@@ -10,5 +10,5 @@ export const aChangeOfAnOlderState: Mutant = {
   fault: 'a partition changes while AlterPartition is in flight',
   topology: { controllers: 1, brokers: 3 },
   invariants: ['S21 ISRs grow as asked', 'S21 ISRs change for a reason', 'S21 ISR changes get the right response'],
-  replace: (rules) => ({ ...rules, controller: { ...rules.controller, isPartitionEpochCurrent: () => true } }),
+  replace: () => ({ controller: { isPartitionEpochCurrent: () => true } }),
 }

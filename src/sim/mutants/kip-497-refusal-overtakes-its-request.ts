@@ -10,9 +10,5 @@ export const refusalOvertakesItsRequest: Mutant = {
   fault: 'AlterPartition is delayed while the joining follower is fenced',
   topology: { controllers: 1, brokers: 3 },
   invariants: ['S3 in-sync replicas have what is committed', 'S21 ISR changes get the right response'],
-  replace: (rules) => ({
-    ...rules,
-    controller: { ...rules.controller, refusalRaisesPartitionEpoch: false },
-    replication: { ...rules.replication, isRefusalFinal: () => true },
-  }),
+  replace: () => ({ controller: { refusalRaisesPartitionEpoch: false }, replication: { isRefusalFinal: () => true } }),
 }

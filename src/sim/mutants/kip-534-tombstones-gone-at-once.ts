@@ -9,5 +9,5 @@ export const tombstonesGoneAtOnce: Mutant = {
   source: 'KIP-534',
   fault: 'none: two cleanings in a row',
   invariants: ['S20 a damaged log is recovered', 'S19 compaction'],
-  replace: (rules) => ({ ...rules, log: { ...rules.log, deleteHorizon: (nowMs) => nowMs } }),
+  replace: () => ({ log: { deleteHorizon: (nowMs) => nowMs } }),
 }

@@ -10,8 +10,5 @@ export const quotaOutlivesItsRemoval: Mutant = {
   fault: 'no fault',
   topology: administered(),
   invariants: ['S43 security changes take effect'],
-  replace: (rules) => ({
-    ...rules,
-    controller: { ...rules.controller, changesQuota: (current, wanted) => wanted !== undefined && wanted !== current },
-  }),
+  replace: () => ({ controller: { changesQuota: (current, wanted) => wanted !== undefined && wanted !== current } }),
 }

@@ -10,5 +10,5 @@ export const validationChangesQuotas: Mutant = {
   fault: 'no fault',
   topology: administered(),
   invariants: ['S43 only requests change security'],
-  replace: (rules) => ({ ...rules, controller: { ...rules.controller, writesQuotas: () => true } }),
+  replace: () => ({ controller: { writesQuotas: () => true } }),
 }

@@ -11,7 +11,6 @@ export const defaultQuotaWins: Mutant = {
   topology: secured(1),
   invariants: ['S42 quotas are enforced', 'S42 clients are throttled for a cause'],
   replace: (rules) => ({
-    ...rules,
-    quotas: { ...rules.quotas, precedence: (user, clientId) => rules.quotas.precedence(user, clientId).toReversed() },
+    quotas: { precedence: (user, clientId) => rules.quotas.precedence(user, clientId).toReversed() },
   }),
 }

@@ -10,5 +10,5 @@ export const retryWithoutABackoff: Mutant = {
   fault: 'a batch that fails',
 
   invariants: ['S50 clients retry after a backoff'],
-  replace: (rules) => ({ ...rules, client: { ...rules.client, retriesAtOnce: () => true } }),
+  replace: () => ({ client: { retriesAtOnce: () => true } }),
 }

@@ -10,5 +10,5 @@ export const forwardedAsTheBroker: Mutant = {
   fault: 'no fault',
   topology: secured(2),
   invariants: ['S41 ACLs are enforced', 'S32 only requests change topics'],
-  replace: (rules) => ({ ...rules, authorization: { ...rules.authorization, forwardedAs: 'broker' } }),
+  replace: () => ({ authorization: { forwardedAs: 'broker' } }),
 }

@@ -10,5 +10,5 @@ export const mutationsNeverRefused: Mutant = {
   fault: 'no fault',
   topology: secured(1),
   invariants: ['S42 mutations are limited'],
-  replace: (rules) => ({ ...rules, quotas: { ...rules.quotas, refusesMutations: () => false } }),
+  replace: () => ({ quotas: { refusesMutations: () => false } }),
 }

@@ -10,5 +10,5 @@ export const addressComparedAsText: Mutant = {
   fault: 'no fault',
   topology: secured(1),
   invariants: ['S42 connection rates are limited'],
-  replace: (rules) => ({ ...rules, quotas: { ...rules.quotas, canonicalAddress: (name) => name } }),
+  replace: () => ({ quotas: { canonicalAddress: (name) => name } }),
 }

@@ -10,5 +10,5 @@ export const connectionsNotDelayed: Mutant = {
   fault: 'no fault',
   topology: secured(1),
   invariants: ['S42 connection rates are limited'],
-  replace: (rules) => ({ ...rules, quotas: { ...rules.quotas, connectionDelayMs: () => 0 } }),
+  replace: () => ({ quotas: { connectionDelayMs: () => 0 } }),
 }

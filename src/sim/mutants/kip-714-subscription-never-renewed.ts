@@ -10,5 +10,5 @@ export const subscriptionNeverRenewed: Mutant = {
   fault: 'no fault',
   topology: secured(1),
   invariants: ['S42 client metrics follow subscriptions'],
-  replace: (rules) => ({ ...rules, telemetry: { ...rules.telemetry, followsSubscriptions: false } }),
+  replace: () => ({ telemetry: { followsSubscriptions: false } }),
 }

@@ -11,11 +11,7 @@ export const impliedOperationsIgnored: Mutant = {
   fault: 'no fault',
   topology: secured(1),
   invariants: ['S41 ACLs are enforced'],
-  replace: (rules) => ({
-    ...rules,
-    authorization: {
-      ...rules.authorization,
-      concerns: (acl, operation) => acl.operation === operation || acl.operation === aclOperation.All,
-    },
+  replace: () => ({
+    authorization: { concerns: (acl, operation) => acl.operation === operation || acl.operation === aclOperation.All },
   }),
 }

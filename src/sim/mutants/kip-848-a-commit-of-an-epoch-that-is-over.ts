@@ -14,5 +14,5 @@ export const aCommitOfAnEpochThatIsOver: Mutant = {
     'commit-lost',
     'order-processed-twice',
   ],
-  replace: (rules) => ({ ...rules, groups: { ...rules.groups, isCommitEpoch: () => true } }),
+  replace: () => ({ groups: { isCommitEpoch: () => true } }),
 }

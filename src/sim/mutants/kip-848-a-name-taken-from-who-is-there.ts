@@ -9,5 +9,5 @@ export const aNameTakenFromWhoIsThere: Mutant = {
   source: 'KIP-848, UNRELEASED_INSTANCE_ID',
   fault: 'a static member that is started a second time',
   invariants: ['S16 errors have a cause', 'S16 one partition has one owner'],
-  replace: (rules) => ({ ...rules, groups: { ...rules.groups, isReleased: () => true } }),
+  replace: () => ({ groups: { isReleased: () => true } }),
 }

@@ -9,5 +9,5 @@ export const givenBeforeItIsGivenBack: Mutant = {
   source: 'KIP-848',
   fault: 'a member that joins',
   invariants: ['S16 one partition has one owner'],
-  replace: (rules) => ({ ...rules, groups: { ...rules.groups, isFree: () => true } }),
+  replace: () => ({ groups: { isFree: () => true } }),
 }

@@ -9,5 +9,5 @@ export const nobodyInherits: Mutant = {
   source: 'KIP-848',
   fault: 'a member that leaves',
   invariants: ['S16 rebalances have a cause', 'L6 partitions find a reader'],
-  replace: (rules) => ({ ...rules, groups: { ...rules.groups, epochWithout: (epoch) => epoch } }),
+  replace: () => ({ groups: { epochWithout: (epoch) => epoch } }),
 }

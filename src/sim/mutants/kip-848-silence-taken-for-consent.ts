@@ -9,5 +9,5 @@ export const silenceTakenForConsent: Mutant = {
   source: 'KIP-848',
   fault: 'a member that joins',
   invariants: ['S16 one partition has one owner'],
-  replace: (rules) => ({ ...rules, groups: { ...rules.groups, hasGivenBack: (hasSomeOfIt) => hasSomeOfIt !== true } }),
+  replace: () => ({ groups: { hasGivenBack: (hasSomeOfIt) => hasSomeOfIt !== true } }),
 }

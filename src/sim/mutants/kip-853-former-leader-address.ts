@@ -10,5 +10,5 @@ export const formerLeaderAddress: Mutant = {
   fault: 'the leader moves, and later another voter fails',
   topology: { controllers: 3, brokers: 0, changesVoters: true },
   invariants: ['S6 voters are called at their addresses', 'L3 the quorum has a leader and keeps it'],
-  replace: (rules) => ({ ...rules, quorum: { ...rules.quorum, isLeaderAddressValid: () => true } }),
+  replace: () => ({ quorum: { isLeaderAddressValid: () => true } }),
 }

@@ -10,5 +10,5 @@ export const lostVoterFoundsQuorum: Mutant = {
   fault: 'a voter that lists only itself loses its metadata log',
   topology: { controllers: 3, brokers: 0, changesVoters: true },
   invariants: ['S6 nodes follow the voters in their logs', 'S6 votes follow the rules', 'S1 committed by a majority'],
-  replace: (rules) => ({ ...rules, quorum: { ...rules.quorum, remembersDynamicQuorum: false } }),
+  replace: () => ({ quorum: { remembersDynamicQuorum: false } }),
 }

@@ -10,5 +10,5 @@ export const voterKnownById: Mutant = {
   fault: 'a voter returns with an empty disk during an election',
   topology: { controllers: 3, brokers: 0, changesVoters: true },
   invariants: ['S6 nodes follow the voters in their logs', 'S6 votes follow the rules', 'S1 committed by a majority'],
-  replace: (rules) => ({ ...rules, quorum: { ...rules.quorum, isSameDirectory: () => true } }),
+  replace: () => ({ quorum: { isSameDirectory: () => true } }),
 }

@@ -21,5 +21,5 @@ export const goesOnInATransactionOfAnother: Mutant = {
     'L3 the quorum has a leader and keeps it',
     'L4 brokers are unfenced and metadata converges',
   ],
-  replace: (rules) => ({ ...rules, controller: { ...rules.controller, openTransaction: () => 'leave' } }),
+  replace: () => ({ controller: { openTransaction: () => 'leave' } }),
 }

@@ -13,9 +13,7 @@ export const emptyAbortIsFenced: Mutant = {
   topology: withLateRequests(1),
   invariants: ['S15 producers are fenced for a cause', 'S12 responses agree with the transaction state'],
   replace: (rules) => ({
-    ...rules,
     transactions: {
-      ...rules.transactions,
       errorWhilePrepared: (request, state, sender) =>
         request === 'end' &&
         state.protocol === 2 &&

@@ -11,5 +11,5 @@ export const markerOvertakesVerification: Mutant = {
   fault: 'a transaction ends during a verification',
   topology: withLateRequests(3),
   invariants: ['S14 no orphaned transactions', 'assertions of the broker hold'],
-  replace: (rules) => ({ ...rules, log: { ...rules.log, guardSurvivesMarker: () => true } }),
+  replace: () => ({ log: { guardSurvivesMarker: () => true } }),
 }

@@ -17,9 +17,7 @@ export const nextProducerIdIsUnknown: Mutant = {
     'S30 transactional produces',
   ],
   replace: (rules) => ({
-    ...rules,
     transactions: {
-      ...rules.transactions,
       errorWhilePrepared: (request, state, sender) =>
         sender?.producerId === state.nextProducerId
           ? errorCode.INVALID_PRODUCER_ID_MAPPING

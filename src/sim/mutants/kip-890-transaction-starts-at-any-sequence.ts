@@ -11,5 +11,5 @@ export const transactionStartsAtAnySequence: Mutant = {
   fault: 'none: a producer’s first batch does not reach the leader',
   topology: withLateRequests(1),
   invariants: ['S10 transactions begin with their first batch'],
-  replace: (rules) => ({ ...rules, log: { ...rules.log, mayStartAt: () => true } }),
+  replace: () => ({ log: { mayStartAt: () => true } }),
 }

@@ -10,8 +10,5 @@ export const inSyncByAnEarlierLife: Mutant = {
   fault: 'a follower restarts while AlterPartition is in flight',
   topology: { controllers: 1, brokers: 3 },
   invariants: ['S21 ISRs grow as asked', 'S21 leaders propose the right ISR', 'S21 ISR changes get the right response'],
-  replace: (rules) => ({
-    ...rules,
-    controller: { ...rules.controller, isReplicaEpochCurrent: () => true },
-  }),
+  replace: () => ({ controller: { isReplicaEpochCurrent: () => true } }),
 }

@@ -11,5 +11,5 @@ export const abortedRecordDelivered: Mutant = {
   fault: 'none: an aborted transaction',
   topology: withQueues(1),
   invariants: ['S63 share groups get committed records'],
-  replace: (rules) => ({ ...rules, queues: { ...rules.queues, skipsAborted: false } }),
+  replace: () => ({ queues: { skipsAborted: false } }),
 }

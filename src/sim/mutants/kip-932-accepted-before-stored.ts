@@ -11,5 +11,5 @@ export const acceptedBeforeStored: Mutant = {
   fault: 'a crash after the response to an acknowledgement',
   topology: withQueues(1),
   invariants: ['S61 an accept is final', 'S62 deliveries are counted'],
-  replace: (rules) => ({ ...rules, queues: { ...rules.queues, acknowledgesWhen: 'received' } }),
+  replace: () => ({ queues: { acknowledgesWhen: 'received' } }),
 }

@@ -11,5 +11,5 @@ export const firstWriteWins: Mutant = {
   fault: 'a restart, or the departure of all members',
   topology: withQueues(1),
   invariants: ['S67 share states are stored as requested'],
-  replace: (rules) => ({ ...rules, shareState: { ...rules.shareState, supersedes: () => false } }),
+  replace: () => ({ shareState: { supersedes: () => false } }),
 }

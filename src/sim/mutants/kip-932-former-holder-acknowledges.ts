@@ -11,5 +11,5 @@ export const formerHolderAcknowledges: Mutant = {
   fault: 'none: a member that outlasts its lock',
   topology: withQueues(1),
   invariants: ['S60 a record has one holder'],
-  replace: (rules) => ({ ...rules, queues: { ...rules.queues, mayAcknowledge: () => true } }),
+  replace: () => ({ queues: { mayAcknowledge: () => true } }),
 }

@@ -10,8 +10,5 @@ export const lockedRecordAcquired: Mutant = {
   fault: 'none: a release before a locked record',
   topology: withQueues(1),
   invariants: ['S60 a record has one holder', 'S62 deliveries are counted'],
-  replace: (rules) => ({
-    ...rules,
-    queues: { ...rules.queues, isAcquirable: (state) => state === 'available' || state === 'acquired' },
-  }),
+  replace: () => ({ queues: { isAcquirable: (state) => state === 'available' || state === 'acquired' } }),
 }

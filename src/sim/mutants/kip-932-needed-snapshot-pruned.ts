@@ -10,8 +10,5 @@ export const neededSnapshotPruned: Mutant = {
   fault: 'none: two share partitions',
   topology: withQueues(1),
   invariants: ['S67 share states are stored as requested'],
-  replace: (rules) => ({
-    ...rules,
-    shareState: { ...rules.shareState, neededFrom: (offsets) => Math.max(0, ...offsets) },
-  }),
+  replace: () => ({ shareState: { neededFrom: (offsets) => Math.max(0, ...offsets) } }),
 }

@@ -11,5 +11,5 @@ export const onlyTheStartRestored: Mutant = {
   fault: 'a restart, or the departure of all members',
   topology: withQueues(1),
   invariants: ['S67 leaders keep the stored share state'],
-  replace: (rules) => ({ ...rules, queues: { ...rules.queues, restored: () => [] } }),
+  replace: () => ({ queues: { restored: () => [] } }),
 }

@@ -11,5 +11,5 @@ export const poisonReturnsForever: Mutant = {
   fault: 'none: a record that always fails',
   topology: withQueues(1),
   invariants: ['S62 deliveries are counted'],
-  replace: (rules) => ({ ...rules, queues: { ...rules.queues, afterFailure: () => 'available' } }),
+  replace: () => ({ queues: { afterFailure: () => 'available' } }),
 }

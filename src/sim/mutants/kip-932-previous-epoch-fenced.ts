@@ -10,8 +10,5 @@ export const previousEpochFenced: Mutant = {
   fault: 'none: a heartbeat with the previous epoch',
   topology: withQueues(1),
   invariants: ['S16 errors have a cause'],
-  replace: (rules) => ({
-    ...rules,
-    shareGroups: { ...rules.shareGroups, acceptsEpoch: (asked, { epoch }) => asked === epoch },
-  }),
+  replace: () => ({ shareGroups: { acceptsEpoch: (asked, { epoch }) => asked === epoch } }),
 }

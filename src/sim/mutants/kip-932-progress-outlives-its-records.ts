@@ -11,5 +11,5 @@ export const progressOutlivesItsRecords: Mutant = {
   fault: 'a power loss that takes records, but not the progress in them',
   topology: withQueues(1),
   invariants: ['S62 share progress covers no later records'],
-  replace: (rules) => ({ ...rules, queues: { ...rules.queues, readsWithEpochs: false } }),
+  replace: () => ({ queues: { readsWithEpochs: false } }),
 }

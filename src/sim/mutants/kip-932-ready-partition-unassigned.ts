@@ -10,5 +10,5 @@ export const readyPartitionUnassigned: Mutant = {
   fault: 'none: one member',
   topology: withQueues(1),
   invariants: ['L6 partitions find a reader'],
-  replace: (rules) => ({ ...rules, shareGroups: { ...rules.shareGroups, assignsNewStates: false } }),
+  replace: () => ({ shareGroups: { assignsNewStates: false } }),
 }

@@ -11,5 +11,5 @@ export const resetWithMembers: Mutant = {
   fault: 'none: a reset of a group that is in use',
   topology: withQueues(1),
   invariants: ['S65 a reset counts at once'],
-  replace: (rules) => ({ ...rules, shareGroups: { ...rules.shareGroups, mayReset: () => true } }),
+  replace: () => ({ shareGroups: { mayReset: () => true } }),
 }

@@ -11,5 +11,5 @@ export const startPassesALock: Mutant = {
   fault: 'none: one delivery',
   topology: withQueues(1),
   invariants: ['S62 share groups skip nothing'],
-  replace: (rules) => ({ ...rules, queues: { ...rules.queues, isFinished: (state) => state !== 'available' } }),
+  replace: () => ({ queues: { isFinished: (state) => state !== 'available' } }),
 }

@@ -10,5 +10,5 @@ export const shrunkWithAnOldMinimum: Mutant = {
   fault: 'followers lag while their leader may have old metadata',
   topology: { controllers: 1, brokers: 3 },
   invariants: ['S21 ISR changes get the right response'],
-  replace: (rules) => ({ ...rules, controller: { ...rules.controller, knowsMinInSync: () => true } }),
+  replace: () => ({ controller: { knowsMinInSync: () => true } }),
 }

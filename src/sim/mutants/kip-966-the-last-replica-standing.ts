@@ -16,5 +16,5 @@ export const theLastReplicaStanding: Mutant = {
     'S21 leaders are elected by the rules',
     'S21 ELRs keep the complete replicas',
   ],
-  replace: (rules) => ({ ...rules, controller: { ...rules.controller, mayEmptyIsr: () => false } }),
+  replace: () => ({ controller: { mayEmptyIsr: () => false } }),
 }

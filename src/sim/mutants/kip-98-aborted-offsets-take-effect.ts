@@ -11,5 +11,5 @@ export const abortedOffsetsTakeEffect: Mutant = {
   fault: 'none: a transaction with offsets aborts',
   topology: withLateRequests(1),
   invariants: ['S17 committed positions stay'],
-  replace: (rules) => ({ ...rules, offsets: { ...rules.offsets, takesEffect: () => true } }),
+  replace: () => ({ offsets: { takesEffect: () => true } }),
 }

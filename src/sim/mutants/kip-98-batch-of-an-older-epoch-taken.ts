@@ -9,5 +9,5 @@ export const batchOfAnOlderEpochTaken: Mutant = {
   source: 'KIP-98; KIP-360',
   fault: 'Produce requests are delayed beyond the delivery timeout',
   invariants: ['S30 produces', 'S8 monotone epochs', 'S1 acknowledged records survive', 'S10 idempotence'],
-  replace: (rules) => ({ ...rules, log: { ...rules.log, isFenced: () => false } }),
+  replace: () => ({ log: { isFenced: () => false } }),
 }

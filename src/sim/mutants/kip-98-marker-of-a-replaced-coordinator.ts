@@ -11,5 +11,5 @@ export const markerOfAReplacedCoordinator: Mutant = {
   fault: 'none: a marker of an earlier coordinator arrives late',
   topology: withLateRequests(1),
   invariants: ['S15 fencing', 'S12 transactions are atomic'],
-  replace: (rules) => ({ ...rules, log: { ...rules.log, isCoordinatorFenced: () => false } }),
+  replace: () => ({ log: { isCoordinatorFenced: () => false } }),
 }

@@ -12,5 +12,5 @@ export const markerRevivesAnOlderOffset: Mutant = {
   fault: 'none: an offset is committed while a transaction has one pending',
   topology: withLateRequests(1),
   invariants: ['S17 committed positions stay'],
-  replace: (rules) => ({ ...rules, offsets: { ...rules.offsets, isLater: () => true } }),
+  replace: () => ({ offsets: { isLater: () => true } }),
 }

@@ -15,5 +15,5 @@ export const markersBeforeTheCommit: Mutant = {
     'S12 responses agree with the transaction state',
     'S12 transaction states have a cause',
   ],
-  replace: (rules) => ({ ...rules, transactions: { ...rules.transactions, waitsForCommit: false } }),
+  replace: () => ({ transactions: { waitsForCommit: false } }),
 }

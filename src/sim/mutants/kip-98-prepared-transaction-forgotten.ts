@@ -11,5 +11,5 @@ export const preparedTransactionForgotten: Mutant = {
   fault: 'a coordinator fails between its decision and the markers',
   topology: withTransactions(1),
   invariants: ['L5 transactions end'],
-  replace: (rules) => ({ ...rules, transactions: { ...rules.transactions, resumesPrepared: false } }),
+  replace: () => ({ transactions: { resumesPrepared: false } }),
 }

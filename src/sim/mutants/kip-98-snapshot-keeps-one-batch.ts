@@ -9,5 +9,5 @@ export const snapshotKeepsOneBatch: Mutant = {
   source: 'KIP-98; KIP-360',
   fault: 'a broker restarts with several batches in flight',
   invariants: ['S20 a damaged log is recovered', 'S10 idempotence'],
-  replace: (rules) => ({ ...rules, log: { ...rules.log, snapshotBatchesMax: 1 } }),
+  replace: () => ({ log: { snapshotBatchesMax: 1 } }),
 }

@@ -10,5 +10,5 @@ export const epochsWithoutEnd: Mutant = {
   fault: 'a voter that can send but not receive',
   topology: { controllers: 3 },
   invariants: ['S6 votes follow the rules', 'L3 the quorum has a leader and keeps it', 'L2 everything is answered'],
-  replace: (rules) => ({ ...rules, quorum: { ...rules.quorum, asksBeforeStanding: false } }),
+  replace: () => ({ quorum: { asksBeforeStanding: false } }),
 }

@@ -9,5 +9,5 @@ export const damageLooksLikeTheEnd: Mutant = {
   source: 'durability contract',
   fault: 'a flipped bit in a batch header',
   invariants: ['S1 loss is noticed'],
-  replace: (rules) => ({ ...rules, log: { ...rules.log, reportsDamage: false } }),
+  replace: () => ({ log: { reportsDamage: false } }),
 }

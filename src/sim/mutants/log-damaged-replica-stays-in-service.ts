@@ -10,5 +10,5 @@ export const damagedReplicaStaysInService: Mutant = {
   fault: 'a flipped bit in a segment',
   invariants: ['S3 damaged replicas stay out of the ISR'],
   topology: { controllers: 1, brokers: 3 },
-  replace: (rules) => ({ ...rules, replication: { ...rules.replication, withdrawsDamagedReplicas: false } }),
+  replace: () => ({ replication: { withdrawsDamagedReplicas: false } }),
 }

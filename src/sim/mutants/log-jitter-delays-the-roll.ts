@@ -9,5 +9,5 @@ export const jitterDelaysTheRoll: Mutant = {
   source: 'constructed',
   fault: 'none: a topic with segment.jitter.ms',
   invariants: ['S20 segments roll when full'],
-  replace: (rules) => ({ ...rules, log: { ...rules.log, rollAgeMs: (ageMaxMs, jitterMs) => ageMaxMs + jitterMs } }),
+  replace: () => ({ log: { rollAgeMs: (ageMaxMs, jitterMs) => ageMaxMs + jitterMs } }),
 }

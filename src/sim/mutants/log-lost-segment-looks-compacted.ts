@@ -9,5 +9,5 @@ export const lostSegmentLooksCompacted: Mutant = {
   source: 'durability contract',
   fault: 'a deleted segment of a compacted log, after a crash',
   invariants: ['S20 a damaged log is recovered'],
-  replace: (rules) => ({ ...rules, log: { ...rules.log, noticesLostSegments: false } }),
+  replace: () => ({ log: { noticesLostSegments: false } }),
 }

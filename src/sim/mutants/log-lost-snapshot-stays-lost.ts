@@ -9,5 +9,5 @@ export const lostSnapshotStaysLost: Mutant = {
   source: 'KIP-98; durability contract',
   fault: 'a power loss soon after a roll',
   invariants: ['S10 snapshots cover what retention deletes', 'S10 idempotence'],
-  replace: (rules) => ({ ...rules, log: { ...rules.log, restoresSnapshots: false } }),
+  replace: () => ({ log: { restoresSnapshots: false } }),
 }

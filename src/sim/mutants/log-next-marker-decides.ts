@@ -11,5 +11,5 @@ export const nextMarkerDecides: Mutant = {
   fault: 'several wrong bytes in a marker, and a crash',
   invariants: ['S13 no outcome is guessed', 'S13 read committed'],
   topology: withLateRequests(1),
-  replace: (rules) => ({ ...rules, log: { ...rules.log, guessesNoOutcome: false } }),
+  replace: () => ({ log: { guessesNoOutcome: false } }),
 }

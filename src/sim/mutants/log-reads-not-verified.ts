@@ -9,5 +9,5 @@ export const readsNotVerified: Mutant = {
   source: 'durability contract',
   fault: 'a flipped bit in a segment that is read',
   invariants: ['S5 consistent read', 'S1 loss is noticed'],
-  replace: (rules) => ({ ...rules, log: { ...rules.log, verifiesReads: false } }),
+  replace: () => ({ log: { verifiesReads: false } }),
 }

@@ -10,5 +10,5 @@ export const repairDiscardsItsCopies: Mutant = {
   fault: 'a damaged batch on each of two replicas',
   invariants: ['S2 a repair keeps intact copies'],
   topology: { controllers: 1, brokers: 3 },
-  replace: (rules) => ({ ...rules, replication: { ...rules.replication, keepsRecordsUntilReplaced: false } }),
+  replace: () => ({ replication: { keepsRecordsUntilReplaced: false } }),
 }

@@ -10,5 +10,5 @@ export const aReplicaMissesTheTombstone: Mutant = {
   fault: 'a follower that is out of sync during two cleanings',
   topology: { controllers: 1, brokers: 3, workloads: ['changing-tables'] },
   invariants: ['S19 tombstones wait for replicas', 'S19 deletions reach every replica'],
-  replace: (rules) => ({ ...rules, log: { ...rules.log, removesTombstones: () => true } }),
+  replace: () => ({ log: { removesTombstones: () => true } }),
 }

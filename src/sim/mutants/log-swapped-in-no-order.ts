@@ -16,10 +16,8 @@ export const swappedInNoOrder: Mutant = {
     'S20 storage refinement',
     'S1 acknowledged records survive',
   ],
-  replace: (rules) => ({
-    ...rules,
+  replace: () => ({
     log: {
-      ...rules.log,
       swapSteps: ['checkpoint', 'sync-cleaned', 'name-as-swap', 'set-old-aside', 'name-as-segment', 'sync-names'],
     },
   }),

@@ -10,5 +10,5 @@ export const truncatedAtDamage: Mutant = {
   fault: 'a flipped bit in a segment, and a clean restart',
   invariants: ['S1 acknowledged records survive', 'S2 committed records stay', 'S20 a damaged log is recovered'],
   topology: { controllers: 1, brokers: 3 },
-  replace: (rules) => ({ ...rules, log: { ...rules.log, keepsRecordsAfterDamage: false } }),
+  replace: () => ({ log: { keepsRecordsAfterDamage: false } }),
 }

@@ -11,8 +11,5 @@ export const truncatedMarkerStillCounts: Mutant = {
   fault: 'a leader fails with a marker that is not replicated',
   topology: withLateRequests(3),
   invariants: ['S20 a damaged log is recovered', 'S14 open transactions follow the log'],
-  replace: (rules) => ({
-    ...rules,
-    log: { ...rules.log, openAfterTruncation: (remaining, before) => (before < 0 ? before : remaining) },
-  }),
+  replace: () => ({ log: { openAfterTruncation: (remaining, before) => (before < 0 ? before : remaining) } }),
 }

@@ -1,7 +1,10 @@
 /** A known bug, expressed as a replacement of one or more rules. */
 
 import type { Topology } from '../plan/topology.ts'
-import type { Rules } from './rules.ts'
+import { allRules, type Rules } from './rules.ts'
+
+/** Some rules of some parts. */
+type Replacements = { readonly [Part in keyof Rules]?: Partial<Rules[Part]> }
 
 /** A known bug, as the rules that it replaces in a simulated broker. */
 export interface Mutant {
@@ -21,6 +24,15 @@ export interface Mutant {
   readonly invariants: readonly string[]
   /** Set for a user's design, which is meant to hold and not to be caught. */
   readonly isDesign?: true
-  /** Returns the rules with this bug in them. */
-  replace(rules: Rules): Rules
+  /** Returns the rules that have the bug. They may call those that they replace, which are in `rules`. */
+  replace(rules: Rules): Replacements
+}
+
+/** Returns `rules` with the mutant's bug in them. */
+export function rulesWith(mutant: Mutant, rules = allRules): Rules {
+  const parts = Object.entries(mutant.replace(rules)).map(([name, part]) => [
+    name,
+    { ...rules[name as keyof Rules], ...part },
+  ])
+  return { ...rules, ...Object.fromEntries(parts) }
 }

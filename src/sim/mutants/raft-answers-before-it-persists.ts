@@ -10,5 +10,5 @@ export const answersBeforeItPersists: Mutant = {
   fault: 'a power loss right after a vote',
   topology: { controllers: 3 },
   invariants: ['S6 election safety'],
-  replace: (rules) => ({ ...rules, quorum: { ...rules.quorum, voteSteps: ['answer-vote', 'persist-vote'] } }),
+  replace: () => ({ quorum: { voteSteps: ['answer-vote', 'persist-vote'] } }),
 }

@@ -10,5 +10,5 @@ export const overlappingVoterChanges: Mutant = {
   fault: 'two changes of the voters at once',
   topology: { controllers: 3, brokers: 0, changesVoters: true },
   invariants: ['S6 voters change one at a time'],
-  replace: (rules) => ({ ...rules, quorum: { ...rules.quorum, mayChangeVoters: () => true } }),
+  replace: () => ({ quorum: { mayChangeVoters: () => true } }),
 }

@@ -10,8 +10,5 @@ export const removedLeaderCountsItself: Mutant = {
   fault: 'the leader is removed from the voters',
   topology: { controllers: 3, brokers: 0, changesVoters: true },
   invariants: ['S1 committed by a majority'],
-  replace: (rules) => ({
-    ...rules,
-    quorum: { ...rules.quorum, committers: (voters, leaderId) => [...new Set([...voters, leaderId])] },
-  }),
+  replace: () => ({ quorum: { committers: (voters, leaderId) => [...new Set([...voters, leaderId])] } }),
 }

@@ -20,5 +20,5 @@ export const takesAnswersToAnEarlierRole: Mutant = {
     // A node refuses to truncate committed records, and halts. The current leader never asks it to.
     'the broker starts on what it left',
   ],
-  replace: (rules) => ({ ...rules, quorum: { ...rules.quorum, ignoresStaleFetches: false } }),
+  replace: () => ({ quorum: { ignoresStaleFetches: false } }),
 }

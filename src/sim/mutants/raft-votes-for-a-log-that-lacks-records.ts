@@ -18,5 +18,5 @@ export const votesForALogThatLacksRecords: Mutant = {
     'the broker does not throw',
     'S6 votes follow the rules',
   ],
-  replace: (rules) => ({ ...rules, quorum: { ...rules.quorum, isUpToDate: () => true } }),
+  replace: () => ({ quorum: { isUpToDate: () => true } }),
 }

@@ -16,5 +16,5 @@ export const nobodyNoticedTheRestart: Mutant = {
     'S21 registration answers',
     'S21 brokers are fenced and unfenced for a reason',
   ],
-  replace: (rules) => ({ ...rules, controller: { ...rules.controller, isSameIncarnation: () => true } }),
+  replace: () => ({ controller: { isSameIncarnation: () => true } }),
 }

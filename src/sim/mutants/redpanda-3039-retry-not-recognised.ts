@@ -9,5 +9,5 @@ export const retryNotRecognised: Mutant = {
   source: 'Redpanda #3039; KIP-98',
   fault: 'a connection is lost after the append and before the response',
   invariants: ['S10 idempotence'],
-  replace: (rules) => ({ ...rules, log: { ...rules.log, findDuplicate: () => undefined } }),
+  replace: () => ({ log: { findDuplicate: () => undefined } }),
 }

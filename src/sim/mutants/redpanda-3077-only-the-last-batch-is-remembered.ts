@@ -10,8 +10,7 @@ export const onlyTheLastBatchIsRemembered: Mutant = {
   source: 'KAFKA-5494; analogous to Redpanda #3077',
   fault: 'a connection is lost with several batches in flight',
   invariants: ['S10 idempotence'],
-  replace: (rules) => ({
-    ...rules,
-    log: { ...rules.log, findDuplicate: (remembered, batch) => logRules.findDuplicate(remembered.slice(-1), batch) },
+  replace: () => ({
+    log: { findDuplicate: (remembered, batch) => logRules.findDuplicate(remembered.slice(-1), batch) },
   }),
 }

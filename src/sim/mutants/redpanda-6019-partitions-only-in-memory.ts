@@ -15,5 +15,5 @@ export const partitionsOnlyInMemory: Mutant = {
     'S12 responses agree with the transaction state',
     'S14 no orphaned transactions',
   ],
-  replace: (rules) => ({ ...rules, transactions: { ...rules.transactions, storesAddedPartitions: false } }),
+  replace: () => ({ transactions: { storesAddedPartitions: false } }),
 }

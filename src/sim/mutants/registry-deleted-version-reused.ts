@@ -9,11 +9,7 @@ export const deletedVersionReused: Mutant = {
   fault: 'none: a deletion and a registration',
   topology: { services: ['registry'] },
   invariants: ['versions are consecutive'],
-  replace: (rules) => ({
-    ...rules,
-    registry: {
-      ...rules.registry,
-      nextVersion: (all) => (all.findLast(({ isDeleted }) => !isDeleted)?.version ?? 0) + 1,
-    },
+  replace: () => ({
+    registry: { nextVersion: (all) => (all.findLast(({ isDeleted }) => !isDeleted)?.version ?? 0) + 1 },
   }),
 }

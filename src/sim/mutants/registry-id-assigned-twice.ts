@@ -15,5 +15,5 @@ export const idAssignedTwice: Mutant = {
     'no incompatible schema is accepted',
     'versions are consecutive',
   ],
-  replace: (rules) => ({ ...rules, registry: { ...rules.registry, readsBeforeDeciding: false } }),
+  replace: () => ({ registry: { readsBeforeDeciding: false } }),
 }

@@ -10,5 +10,5 @@ export const idReusedAfterCompaction: Mutant = {
   fault: 'none: a permanent deletion, compaction and a restart',
   topology: { services: ['registry'] },
   invariants: ['no id means two schemas'],
-  replace: (rules) => ({ ...rules, registry: { ...rules.registry, recordsHighestId: false } }),
+  replace: () => ({ registry: { recordsHighestId: false } }),
 }

@@ -16,5 +16,5 @@ export const oldWriterNotFenced: Mutant = {
     'acknowledged registrations stay',
     'no incompatible schema is accepted',
   ],
-  replace: (rules) => ({ ...rules, registry: { ...rules.registry, fencesEarlierWriters: false } }),
+  replace: () => ({ registry: { fencesEarlierWriters: false } }),
 }

@@ -10,5 +10,5 @@ export const onlyLatestVersionCompared: Mutant = {
   fault: 'none: three versions of a subject',
   topology: { services: ['registry'] },
   invariants: ['no incompatible schema is accepted'],
-  replace: (rules) => ({ ...rules, registry: { ...rules.registry, comparedVersions: (earlier) => earlier.slice(-1) } }),
+  replace: () => ({ registry: { comparedVersions: (earlier) => earlier.slice(-1) } }),
 }

@@ -10,8 +10,5 @@ export const versionFollowsTheId: Mutant = {
   fault: 'none: registrations in two subjects',
   topology: { services: ['registry'] },
   invariants: ['versions are consecutive'],
-  replace: (rules) => ({
-    ...rules,
-    registry: { ...rules.registry, nextVersion: (all) => Math.max(all.at(-1)?.id ?? 0, all.at(-1)?.version ?? 0) + 1 },
-  }),
+  replace: () => ({ registry: { nextVersion: (all) => Math.max(all.at(-1)?.id ?? 0, all.at(-1)?.version ?? 0) + 1 } }),
 }

@@ -11,5 +11,5 @@ export const retryAcknowledgedFromTheTail: Mutant = {
   fault: 'a producer retries while replication is stalled',
   topology: withTransactions(3),
   invariants: ['S4 acknowledged by enough replicas', 'S1 acknowledged records survive'],
-  replace: (rules) => ({ ...rules, replication: { ...rules.replication, awaitedEndOfRetry: Math.min } }),
+  replace: () => ({ replication: { awaitedEndOfRetry: Math.min } }),
 }

@@ -10,5 +10,5 @@ export const automaticTopicIgnoresItsBroker: Mutant = {
   fault: 'none: the settings of the nodes differ',
   topology: { controllers: 1, brokers: 3, features: { administration: true } },
   invariants: ['S32 automatic topics have the defaults of their broker'],
-  replace: (rules) => ({ ...rules, metadata: { ...rules.metadata, automaticCount: () => -1 } }),
+  replace: () => ({ metadata: { automaticCount: () => -1 } }),
 }

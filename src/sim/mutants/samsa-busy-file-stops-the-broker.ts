@@ -9,5 +9,5 @@ export const busyFileStopsTheBroker: Mutant = {
   source: 'a bug that samsa had',
   fault: 'another program holds a file',
   invariants: ['S20 problems have a cause', 'the broker starts on what it left'],
-  replace: (rules) => ({ ...rules, log: { ...rules.log, busyWaitMs: 0 } }),
+  replace: () => ({ log: { busyWaitMs: 0 } }),
 }

@@ -13,9 +13,7 @@ export const lateDeletionWipesShareState: Mutant = {
   topology: withQueues(3),
   invariants: ['S64 only a newer share state replaces one'],
   replace: (rules) => ({
-    ...rules,
     shareState: {
-      ...rules.shareState,
       isOutdated: (asked, stored) => asked.startOffset !== DELETED && rules.shareState.isOutdated(asked, stored),
     },
   }),

@@ -11,5 +11,5 @@ export const newGroupReusesStateEpoch: Mutant = {
   fault: 'none: a share group is deleted and created again',
   topology: withQueues(1),
   invariants: ['S64 only a newer share state replaces one'],
-  replace: (rules) => ({ ...rules, shareState: { ...rules.shareState, keepsDeletedEpoch: false } }),
+  replace: () => ({ shareState: { keepsDeletedEpoch: false } }),
 }

@@ -11,5 +11,5 @@ export const oldLeaderWritesNewState: Mutant = {
   fault: 'none: a former member holds records during a reset',
   topology: withQueues(1),
   invariants: ['S65 a reset counts at once'],
-  replace: (rules) => ({ ...rules, shareState: { ...rules.shareState, isStateFenced: () => false } }),
+  replace: () => ({ shareState: { isStateFenced: () => false } }),
 }

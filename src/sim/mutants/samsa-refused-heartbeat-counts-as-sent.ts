@@ -10,5 +10,5 @@ export const refusedHeartbeatCountsAsSent: Mutant = {
   fault: 'a heartbeat that is refused',
   topology: { controllers: 1, brokers: 1, features: { readers: 'consumer', administration: true } },
   invariants: ['S53 members rejoin as their errors require'],
-  replace: (rules) => ({ ...rules, client: { ...rules.client, repeatsRefusedHeartbeat: false } }),
+  replace: () => ({ client: { repeatsRefusedHeartbeat: false } }),
 }

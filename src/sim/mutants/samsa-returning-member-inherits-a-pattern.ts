@@ -9,5 +9,5 @@ export const returningMemberInheritsAPattern: Mutant = {
   source: 'KIP-848',
   fault: 'a static member is restarted with another configuration',
   invariants: ['S16 groups are stored as they are'],
-  replace: (rules) => ({ ...rules, groups: { ...rules.groups, joinsFromScratch: false } }),
+  replace: () => ({ groups: { joinsFromScratch: false } }),
 }

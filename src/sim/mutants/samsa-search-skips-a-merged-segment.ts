@@ -11,12 +11,7 @@ export const searchSkipsAMergedSegment: Mutant = {
   fault: 'a slow read while long transactions are compacted',
   topology: withLateRequests(1),
   invariants: ['S13 read committed'],
-  replace: (rules) => ({
-    ...rules,
-    log: {
-      ...rules.log,
-      isAhead: (segment, place) => segment.baseOffset >= place.baseOffset,
-      rereadsAfterRewrite: false,
-    },
+  replace: () => ({
+    log: { isAhead: (segment, place) => segment.baseOffset >= place.baseOffset, rereadsAfterRewrite: false },
   }),
 }

@@ -11,5 +11,5 @@ export const shareResetGoesUnnoticed: Mutant = {
   fault: 'none: a former member stays connected during a reset',
   topology: withQueues(1),
   invariants: ['S65 a reset counts at once'],
-  replace: (rules) => ({ ...rules, queues: { ...rules.queues, isConfirmed: () => true } }),
+  replace: () => ({ queues: { isConfirmed: () => true } }),
 }

@@ -11,5 +11,5 @@ export const shareStateInOneRecord: Mutant = {
   fault: 'none: an acknowledgement that is large for the size limit of the state topic',
   topology: withQueues(1),
   invariants: ['S66 share states of any size are stored'],
-  replace: (rules) => ({ ...rules, shareState: { ...rules.shareState, batchesPerRecord: () => Infinity } }),
+  replace: () => ({ shareState: { batchesPerRecord: () => Infinity } }),
 }

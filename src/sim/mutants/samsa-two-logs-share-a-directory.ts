@@ -9,5 +9,5 @@ export const twoLogsShareADirectory: Mutant = {
   source: 'a bug that samsa had',
   fault: 'none: two topics whose names differ only in case',
   invariants: ['S20 a broker owns its directory', 'assertions of the broker hold'],
-  replace: (rules) => ({ ...rules, log: { ...rules.log, detectsIgnoredCase: false } }),
+  replace: () => ({ log: { detectsIgnoredCase: false } }),
 }

@@ -9,5 +9,5 @@ export const windowsForgetsARename: Mutant = {
   source: 'a bug that samsa had',
   fault: 'a power loss on Windows',
   invariants: ['S20 files are durable when they count'],
-  replace: (rules) => ({ ...rules, log: { ...rules.log, replacesDirectorySyncs: false } }),
+  replace: () => ({ log: { replacesDirectorySyncs: false } }),
 }

@@ -10,5 +10,5 @@ export const wipedVoterVotes: Mutant = {
   fault: 'a voter returns with an empty disk during an election',
   topology: { controllers: 3, brokers: 1 },
   invariants: ['S6 votes follow the rules'],
-  replace: (rules) => ({ ...rules, quorum: { ...rules.quorum, distrustsEmptyVoters: false } }),
+  replace: () => ({ quorum: { distrustsEmptyVoters: false } }),
 }

@@ -10,5 +10,5 @@ export const checkpointBeforeOutput: Mutant = {
   fault: 'a crash right after a checkpoint',
   topology: { controllers: 1, brokers: 1, services: ['processors'] },
   invariants: ['checkpoints follow their output', 'output is produced at least once'],
-  replace: (rules) => ({ ...rules, streams: { ...rules.streams, awaitsOutput: false } }),
+  replace: () => ({ streams: { awaitsOutput: false } }),
 }

@@ -14,5 +14,5 @@ export const inputCountedTwice: Mutant = {
     'a table equals the fold of its log',
     'output follows from the input',
   ],
-  replace: (rules) => ({ ...rules, streams: { ...rules.streams, isProcessed: () => false } }),
+  replace: () => ({ streams: { isProcessed: () => false } }),
 }

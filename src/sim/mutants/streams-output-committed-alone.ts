@@ -10,5 +10,5 @@ export const outputCommittedAlone: Mutant = {
   fault: 'a crash or a rebalance right after a commit',
   topology: { controllers: 1, brokers: 1, services: ['processors'] },
   invariants: ['output commits with its checkpoint', 'output is committed exactly once'],
-  replace: (rules) => ({ ...rules, streams: { ...rules.streams, commitsAtomically: false } }),
+  replace: () => ({ streams: { commitsAtomically: false } }),
 }

@@ -10,5 +10,5 @@ export const zombieWritesOutput: Mutant = {
   fault: 'a processor that is killed, paused or cut off',
   topology: { controllers: 1, brokers: 1, services: ['processors'] },
   invariants: ['a processor fences its predecessors', 'the last output of a key is its newest'],
-  replace: (rules) => ({ ...rules, streams: { ...rules.streams, keepsProducerId: false } }),
+  replace: () => ({ streams: { keepsProducerId: false } }),
 }

@@ -10,5 +10,5 @@ export const zombieWritesState: Mutant = {
   fault: 'a processor that is paused or cut off for longer than its session',
   topology: { controllers: 1, brokers: 1, services: ['processors'] },
   invariants: ['checkpoints follow their output', 'a table equals the fold of its log', 'services do not throw'],
-  replace: (rules) => ({ ...rules, streams: { ...rules.streams, isUninterrupted: () => true } }),
+  replace: () => ({ streams: { isUninterrupted: () => true } }),
 }

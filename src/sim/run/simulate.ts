@@ -12,6 +12,7 @@ import type { Host } from '../loop/host.ts'
 import { SimulatorStuck } from '../loop/simulator-stuck.ts'
 import type { Model } from '../model/model.ts'
 import type { Mutant } from '../mutants/mutant.ts'
+import { rulesWith } from '../mutants/mutant.ts'
 import { allRules } from '../mutants/rules.ts'
 import { mutantNamed } from '../mutants/table.ts'
 import { parsePlanWith } from '../parse/parse.ts'
@@ -80,7 +81,7 @@ export async function simulate(
   const run = new Run(
     plan,
     programsOf(plan, catalogWith(programs)),
-    mutant?.replace(allRules) ?? allRules,
+    mutant ? rulesWith(mutant) : allRules,
     options.record ?? false,
     options.onlooker,
   )

@@ -64,7 +64,7 @@ async function answer(call: Call): Promise<unknown> {
 
 async function rulesOf(name: string | undefined): Promise<Rules> {
   if (name === undefined) return correctRules
-  const { allRules } = await import('../../../src/sim/mutants/rules.ts')
+  const { rulesWith } = await import('../../../src/sim/mutants/mutant.ts')
   const { mutantNamed } = await import('../../../src/sim/mutants/table.ts')
-  return mutantNamed(name)!.replace(allRules)
+  return rulesWith(mutantNamed(name)!)
 }

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { invariants } from '../../../../src/sim/invariants/table.ts'
+import { rulesWith } from '../../../../src/sim/mutants/mutant.ts'
 import { allRules } from '../../../../src/sim/mutants/rules.ts'
 import { mutantNamed, mutants } from '../../../../src/sim/mutants/table.ts'
 import { checkpointsFollowRecords } from '../../../../src/sim/programs/mirror/checkpoints-follow-records.ts'
@@ -49,7 +50,7 @@ describe('mutants', () => {
 
   test.each(mutants)('$name replaces only its own rule and leaves the correct rules alone', (mutant) => {
     const before = rulesIn(allRules)
-    const replaced = rulesIn(mutant.replace(allRules))
+    const replaced = rulesIn(rulesWith(mutant))
     expect([...replaced.keys()]).toEqual([...before.keys()])
     expect([...before].filter(([path, rule]) => replaced.get(path) !== rule)).toHaveLength(
       guardedTwice.includes(mutant.name) ? 2 : 1,

@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { BrokerCluster, CLIENT } from '../../../../src/properties/fixtures/broker-cluster.ts'
+import { rulesWith } from '../../../../src/sim/mutants/mutant.ts'
 import { allRules } from '../../../../src/sim/mutants/rules.ts'
 import { mutantNamed } from '../../../../src/sim/mutants/table.ts'
 import { GroupLoad } from '../../../../src/verify/load/groups/group-load.ts'
@@ -23,7 +24,7 @@ const settings = {
 
 /** Returns the results of the classic and of the consumer protocol. */
 async function verifyGroups(mutant: string | null, brokers: number, faults: Faults, seed = 1) {
-  const rules = mutant === null ? allRules : mutantNamed(mutant)!.replace(allRules)
+  const rules = mutant === null ? allRules : rulesWith(mutantNamed(mutant)!)
   // A single broker reads slowly, so that requests arrive while its coordinator loads.
   const diskOf = () => (brokers === 1 ? { readMinUs: 500_000, readMeanUs: 500_000 } : {})
   const cluster = await BrokerCluster.start({ brokers, seed, rules, settings, diskOf })
