@@ -66,6 +66,18 @@ describe('an outage', { timeout: 120_000 }, () => {
     expect(await tryCell(`${CHARGE}, outage`)).toBe('passed')
     expect(await tryCell('billing: send to orders.dlq, refuse')).toMatch(/^LOST/)
   })
+
+  test('is not run for a search that ends before it, whose seeds keep their cells', async () => {
+    const park = "producer.send({ topic: 'orders.dlq', messages: [{ value: payload.message.value }] })"
+    const service = running(`{ eachMessage: async (payload) => (await tries(5, () => bill(payload))) || ${park} }`)
+    const brief = { compare: '{ outageMs: 20_000, backlog: 0 }' }
+    const few = await searched(service, { ...brief, lastSeed: 1 })
+    const lastSeed = few.search.cells.findIndex(({ fault }) => fault === 'outage') + 1
+    const more = await searched(service, { ...brief, lastSeed })
+    expect([few, more].map(({ search }) => search.endsBeforeOutages)).toEqual([true, undefined])
+    expect(more.search.cells.slice(0, few.cells.length)).toEqual(few.search.cells)
+    expect(more.cells.slice(few.cells.length)).toContain('billing: send to orders.dlq, refuse')
+  })
 })
 
 describe('an outage or a hang', { timeout: 120_000 }, () => {

@@ -33,7 +33,7 @@ const SAMPLE = '{"key": "o-{n}", "value": {"id": "o-{n}"}}'
 
 export async function searched(
   service: string,
-  { sample = SAMPLE, compare = 'true', sibling = '', settleMs = 20_000 } = {},
+  { sample = SAMPLE, compare = 'true', sibling = '', settleMs = 20_000, lastSeed = Number.POSITIVE_INFINITY } = {},
 ) {
   const file = written({
     'app.sim.mjs': `export default {
@@ -49,7 +49,7 @@ export async function searched(
     'orders.jsonl': sample,
   })
   const application = await Application.open(file)
-  const profile = await rehearse(application, nodeHost())
+  const profile = await rehearse(application, nodeHost(), { lastSeed })
   const cells = profile.search!.cells.map(({ site, fault, error = fault }) => `${site}, ${error}`)
   const tryCell = async (cell: string): Promise<string> => {
     expect(cells).toContain(cell)

@@ -42,7 +42,7 @@ const WAKING_SEEDS = 8
 export async function rehearse(
   application: Application,
   host: Host,
-  { only, ...accepted }: SearchOptions = {},
+  { only, lastSeed, ...accepted }: SearchOptions = {},
 ): Promise<ApplicationProfile> {
   const { file } = application
   const simulation = await application.definition()
@@ -65,7 +65,7 @@ export async function rehearse(
     return await nextStepOf(application, await withOrigins((path) => application.code.files.isOwn(path), recorded))
   }
   if (mistake === undefined) {
-    return await withSearch({ ...profile, ...accepted }, run, { application, host, only }).catch(
+    return await withSearch({ ...profile, ...accepted }, run, { application, host, only, lastSeed }).catch(
       async (error: unknown) => {
         if (!(error instanceof ApplicationError)) throw error
         const failed = await recorded()
@@ -97,7 +97,7 @@ function refusalOf(lines: readonly string[], step: NextStep | undefined): Applic
 async function withSearch(
   profile: ApplicationProfile,
   { running: { comparison, feeder, activity, instances } }: ApplicationRun,
-  { application, host, only }: SearchOptions & { readonly application: Application; readonly host: Host },
+  { application, host, ...needed }: SearchOptions & { readonly application: Application; readonly host: Host },
 ): Promise<ApplicationProfile> {
   if (comparison === undefined) return profile
   checkHealthy(comparison.observed)
@@ -115,7 +115,7 @@ async function withSearch(
   )
   const lengths = await runLengths({ ...early, ...(fedTables.length > 0 && { fedTables }) }, timers, application, host)
   const learned = await application.learned(lengths.profile, host)
-  return { ...lengths.profile, search: await searchOf(learned, lengths, application.unjudged(host), only) }
+  return { ...lengths.profile, search: await searchOf(learned, lengths, application.unjudged(host), needed) }
 }
 
 function observedProfile(defined: ApplicationProfile, { result, running }: ApplicationRun): ApplicationProfile {

@@ -5,7 +5,7 @@ import { join, relative, resolve, sep } from 'node:path'
 import { EndlessLoop } from '../../../campaign/workers/endless-loop.ts'
 import { openWorkPool } from '../../../campaign/workers/open-work-pool.ts'
 import type { WorkPool } from '../../../campaign/workers/work-pool.ts'
-import type { ProfiledChoice } from '../../../service-tests/simulated/campaign/rehearsal.ts'
+import type { ProfiledChoice, RehearsalTask } from '../../../service-tests/simulated/campaign/rehearsal.ts'
 import { applicationSubject, rehearseIn } from '../../../service-tests/simulated/campaign/subject.ts'
 import type { PlanOptions } from '../../campaign/plan-options.ts'
 import { CommandError, wrongUsage } from '../../command-error.ts'
@@ -13,12 +13,17 @@ import { ExitCode } from '../../exit-codes.ts'
 import { foldersAbove, portable, refusal } from '../../user-files.ts'
 import { readAcceptedFile } from '../accepted-file.ts'
 
+interface RehearsalOptions extends Pick<RehearsalTask, 'lastSeed'> {
+  /** Receives how the samples were understood. */
+  readonly onSample?: (summary: string) => void
+}
+
 /** Returns the choice of the application's plans. @throws {CommandError} if it cannot be simulated */
 export async function rehearsed(
   file: string,
   options: PlanOptions,
   pool: WorkPool,
-  onSample?: (summary: string) => void,
+  { onSample, lastSeed }: RehearsalOptions = {},
 ): Promise<ProfiledChoice> {
   const { controllers, brokers, workload, with: services, defaultPlans, only, accepted, config, set, faults } = options
   if ((controllers ?? brokers ?? workload ?? services ?? defaultPlans ?? config ?? set ?? faults) !== undefined) {
@@ -28,6 +33,7 @@ export async function rehearsed(
     throw wrongUsage("--app and --extension cannot be combined; put your invariants into the simulation's file")
   const task = {
     file: portable(file),
+    lastSeed,
     only: only && [...new Set(only)],
     accepted: accepted === undefined ? undefined : { file: portable(accepted), entries: readAcceptedFile(accepted) },
     folderInRepository: folderInRepository(),

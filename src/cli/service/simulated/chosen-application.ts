@@ -42,10 +42,17 @@ export async function withApplication<T>(
   // Each worker makes its own healthy runs, which cost more than a cell.
   const pool = openWorkPool(isChosen(undefined, only) ? Math.min(jobs, seeds) : 1, applicationSubject)
   try {
-    return await work(pool, chosenApplication(await rehearsed(file, options, pool, print)))
+    const choice = await rehearsed(file, options, pool, { onSample: print, lastSeed: lastSeedOf(options) })
+    return await work(pool, chosenApplication(choice))
   } finally {
     await pool.close()
   }
+}
+
+/** Undefined if the seeds depend on the cells, as the faults of seed 0 do, or if other shards must have the same cells. */
+function lastSeedOf({ from, seeds, only, shard, strict, complete }: ChaosOptions): number | undefined {
+  const needsAllCells = from === 0 || only !== undefined || shard !== undefined || strict || complete
+  return needsAllCells || seeds === undefined ? undefined : from + seeds - 1
 }
 
 export function chosenApplication(choice: ProfiledChoice): ChosenSubject {
@@ -67,8 +74,9 @@ export function chosenApplication(choice: ProfiledChoice): ChosenSubject {
 }
 
 function cellsOf(search: SiteSearch): Cells {
+  const more = search.endsBeforeOutages ? ', and outages may reveal more sites' : ''
   return {
-    sentence: `Seeds 1 to ${search.cells.length} try each fault at each of ${counted(search.sites.length, 'site')}.`,
+    sentence: `Seeds 1 to ${search.cells.length} try each fault at each of ${counted(search.sites.length, 'site')}${more}.`,
     neededFrom: (seed) => cellsFrom(seed, search),
     seedsByDefault: (from) => seedsByDefault(from, search),
     sharesRunsWithPrevious: (seed) => sharesRunsWithPrevious(seed, search),

@@ -29,13 +29,17 @@ export async function runApplication(plan: Plan, host: Host, options: Applicatio
   }
 }
 
-export async function rehearseApplication({ file, ...settings }: RehearsalTask): Promise<Rehearsal> {
+export async function rehearseApplication({ file, lastSeed, ...settings }: RehearsalTask): Promise<Rehearsal> {
   const { only, accepted } = settings
   const entries = accepted?.entries.map(({ reason: _, ...entry }) => entry)
   let application: Application | undefined
   try {
     application = await open(file)
-    const profile = await rehearse(application, nodeHost(), { only, ...(entries && { accepted: { entries } }) })
+    const profile = await rehearse(application, nodeHost(), {
+      only,
+      lastSeed,
+      ...(entries && { accepted: { entries } }),
+    })
     const search = profile.search && {
       ...withChosenLast(profile.search, only),
       scope: secrets.hideInData(profile.search.scope),

@@ -7,6 +7,8 @@ export type ProfiledChoice = ApplicationChoice<ApplicationProfile>
 
 export interface RehearsalTask extends FindingSettings {
   readonly file: string
+  /** No later seed is run, and no random one. Default: any may be. */
+  readonly lastSeed?: number | undefined
 }
 
 /** What a first run without faults has shown, or why the application cannot be simulated. */

@@ -1,6 +1,7 @@
 /**
  * Plans the cells. Some sites appear only when something fails, as a send to a retry topic does. So the cells that lead to a service's
- * handling of errors are run once beforehand, and each new write in them gets cells with both faults.
+ * handling of errors are run once beforehand, and each new write in them gets cells with both faults. Those cells come last, and
+ * outages are by far the most costly of these runs, so a search that ends before its first outage leaves them out.
  */
 
 import { OUTAGE_ATTEMPTS_MAX } from '../../../sim/faults/outages.ts'
@@ -18,6 +19,8 @@ import type { RunLengths } from './late-effects.ts'
 export interface SearchOptions extends Pick<ApplicationProfile, 'accepted'> {
   /** Only the cells of these ids are needed. Default: all. */
   readonly only?: readonly string[] | undefined
+  /** No later seed is run, and no random one. Default: any may be. */
+  readonly lastSeed?: number | undefined
 }
 
 const CAUSES: readonly SiteFault[] = ['refuse', 'twice', 'undecodable', 'outage']
@@ -26,7 +29,7 @@ export async function searchOf(
   { sites: usual, baseline }: Learned,
   { profile, slow, outageMs, watchedMs, unjudged }: RunLengths,
   run: RunUnjudged,
-  only?: SearchOptions['only'],
+  { only, lastSeed = Number.POSITIVE_INFINITY }: SearchOptions,
 ): Promise<SiteSearch> {
   const known = new Set(usual.steps.map(({ site }) => stepOfSite(site)))
   const ofTimers = slow?.learned.sites.steps.flatMap((step) =>
@@ -37,8 +40,11 @@ export async function searchOf(
   const causes = cellsOf({ ...sites, steps: sites.steps.filter(isWork), requests: [] }, profile).cells.filter(
     ({ fault }) => CAUSES.includes(fault),
   )
+  const { cells } = cellsOf(sites, profile)
+  const endsBeforeOutages = lastSeed <= cells.findIndex(({ fault }) => fault === 'outage')
+  const reached = causes.filter(({ fault }) => fault !== 'outage' || !endsBeforeOutages)
   const late = new Map<string, StepSite>()
-  for (const cause of only === undefined ? causes : neededFor(only, causes, cellsOf(sites, profile).cells)) {
+  for (const cause of only === undefined ? reached : neededFor(only, causes, cells)) {
     const plan = cellPlan(cause, 1, profile)
     const { result, comparison } = await run(plan)
     if (result.violations.some((violation) => acceptingIds(violation, plan).length === 0)) continue
@@ -60,6 +66,7 @@ export async function searchOf(
       watchedMs,
     },
     ...cellsOf({ ...sites, steps: [...sites.steps, ...late.values()] }, profile),
+    ...(endsBeforeOutages && { endsBeforeOutages }),
   }
 }
 

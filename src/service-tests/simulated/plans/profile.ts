@@ -46,6 +46,8 @@ export interface SiteSearch {
   readonly cells: readonly PlannedCell[]
   /** The cells whose faults the simulation rules out, each with the reason. */
   readonly excluded: readonly (Cell & { readonly reason: string })[]
+  /** Set if the seeds end before the first outage. The sites that appear only in one are missing then, with their cells. */
+  readonly endsBeforeOutages?: true
 }
 
 export interface PlannedCell extends Cell {

@@ -46,8 +46,9 @@ export function unjudgedOf(report: Pick<ApplicationReport, 'coverage' | 'search'
   const sites = new Set(report.search?.sites)
   const late = [...countsOf(report, 'late').keys()].flatMap((json): Unjudged | [] => {
     const { site, place } = JSON.parse(json)
-    // With `only`, the cells of other sites are neither planned nor wanted.
-    if (report.search === undefined || report.only !== undefined || sites.has(site)) return []
+    // With `only` or few seeds, the cells of other sites are neither planned nor wanted.
+    const hasAllSites = report.search !== undefined && report.only === undefined && !report.search.endsBeforeOutages
+    if (!hasAllSites || sites.has(site)) return []
     const reason = `the site "${site}" appears only after some faults, so it has no cells`
     return { name: place, reason, remedy: 'add an input that reaches it' }
   })
