@@ -99,7 +99,7 @@ export function limitsOf({ shape, simulated, cluster, producer }: Setup): readon
     ...(reduced.length === 0
       ? []
       : [`Simulated: ${reduced.join(', ')}. The others would have the same roles, or none.`]),
-    `The runs use samsa's broker and client, with one producer and two consumers. They follow Kafka 4.4 ${cluster.eligibleLeaders ? 'with' : 'without'} eligible leader replicas, but avoid its known bugs in replication, groups and transactions.`,
+    `The runs use samsa's broker and a model of the client, with one producer and two consumers. They follow Kafka 4.4 ${cluster.eligibleLeaders ? 'with' : 'without'} eligible leader replicas, but avoid its known bugs in replication, groups and transactions.`,
     ...clientModels[shape.client].differences,
   ]
 }

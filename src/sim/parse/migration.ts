@@ -59,13 +59,14 @@ const replacedOperations = new Map<unknown, string>([
 ])
 
 export function migratedPlan(plan: Json): Json {
-  const { mutant, broke, failure, operations } = plan
+  const { mutant, broke, failure, operations, whatIf } = plan
   return {
     ...plan,
     ...(typeof mutant === 'string' && { mutant: joinedNames(mutantNames(mutant).map(currentMutant)) }),
     ...(typeof broke === 'string' && { broke: currentInvariant(broke) }),
     ...(isObject(failure) && { failure: migratedViolation(failure) }),
     ...(Array.isArray(operations) && { operations: operations.map(migratedOperation) }),
+    ...(isObject(whatIf) && { whatIf: migratedWhatIf(whatIf) }),
   }
 }
 
@@ -82,6 +83,16 @@ export function currentMutant(name: string): string {
 
 function currentInvariant(name: string): string {
   return Object.entries(mergedInvariants).find(([, merged]) => merged.includes(name))?.[0] ?? name
+}
+
+/** Two fields made samsa's client stand in for kafkajs, which now has a model of its own. */
+function migratedWhatIf(whatIf: Json): Json {
+  if (!isObject(whatIf['producer']) || !isObject(whatIf['consumer'])) return whatIf
+  const { retriesApart: _, ...producer } = whatIf['producer']
+  const { restartsOnTimeout, ...consumer } = whatIf['consumer']
+  if (restartsOnTimeout !== true) return whatIf
+  const isFedByAllBrokers = consumer['maxPollIntervalMs'] === consumer['sessionTimeoutMs']
+  return { ...whatIf, client: 'kafkajs', producer, consumer: { ...consumer, isFedByAllBrokers } }
 }
 
 function migratedOperation(operation: unknown): unknown {

@@ -18,7 +18,7 @@ import { milliseconds, text } from '../checks/checks.ts'
 import { planLimits } from '../checks/limits.ts'
 import type { Plan } from '../plan/plan.ts'
 import { NODE_ID_MAX, nodesIn } from '../plan/topology.ts'
-import { commitStyles, questions, WHAT_IF } from '../plan/what-if.ts'
+import { CONSUMERS, commitStyles, questions, WHAT_IF } from '../plan/what-if.ts'
 
 const INT_MAX = 2 ** 31 - 1
 const BURSTS_MAX = 10
@@ -27,20 +27,22 @@ const long = integer(0, planLimits.whatIfMs)
 const burst = { atMs: milliseconds, count: integer(1, planLimits.countTotal) }
 
 export const whatIfShape = object({
+  client: optional(oneOf('kafkajs')),
   producer: object({
     acks: oneOf(0, 1, 'all'),
     idempotent: trueOrFalse,
     maxInFlight: positive,
     retries: integer(0, INT_MAX),
-    retriesApart: optional(trueOrFalse),
     deliveryTimeoutMs: positive,
     transactionTimeoutMs: optional(positive),
+    changesId: optional(trueOrFalse),
   }),
   consumer: object({
     commits: oneOf(...commitStyles),
     commitIntervalMs: positive,
     storesEarly: trueOrFalse,
-    restartsOnTimeout: optional(trueOrFalse),
+    retries: optional(integer(0, INT_MAX)),
+    isFedByAllBrokers: optional(trueOrFalse),
     maxPollRecords: positive,
     maxPollIntervalMs: positive,
     reset: oneOf('earliest', 'latest', 'error'),
@@ -53,7 +55,7 @@ export const whatIfShape = object({
   }),
   placement: mapOf(listOf(integer(1, NODE_ID_MAX), NODE_ID_MAX), text),
   bursts: listOf(
-    oneKindOf('kind', { backlog: { ...burst, workMs: long }, stream: { ...burst, everyMs: milliseconds } }),
+    oneKindOf('kind', { backlog: { ...burst, workMs: long, partition: optional(integer(0, CONSUMERS.length - 1)) }, stream: { ...burst, everyMs: milliseconds } }),
     BURSTS_MAX,
   ),
   endMs: long,
@@ -80,6 +82,10 @@ export function whatIfProblem(plan: Plan): Problem | undefined {
   }
   if (consumer.assignors.length === 0 || consumer.heartbeatIntervalMs >= consumer.sessionTimeoutMs)
     return { at: ['whatIf', 'consumer'], problem: 'a consumer needs an assignor, and heartbeats within its session' }
+  if (consumer.commits === 'after-batch' && whatIf.client === undefined)
+    return { at: ['whatIf', 'consumer'], problem: 'only the client kafkajs commits after a batch' }
+  if (whatIf.bursts.some((each) => each.kind === 'backlog' && (each.partition ?? 0) >= topics[0]!.partitions))
+    return { at: ['whatIf', 'bursts'], problem: 'a backlog needs a partition that the topic has' }
   const brokers = nodesIn(plan, 'broker')
   return first(topics, ({ name }) => {
     const nodes = Object.hasOwn(placement, name) ? placement[name]! : []

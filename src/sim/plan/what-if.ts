@@ -13,6 +13,8 @@ export const WHAT_IF = 'what-if'
 /** The names of its clients, for faults. */
 export const PRODUCER = 'producer'
 export const CONSUMERS = ['consumer-a', 'consumer-b'] as const
+/** The group of the consumers. */
+export const GROUP = 'app'
 /** The client that reads the topic at the end, for the verdict. */
 export const FINAL_READER = 'final-reader'
 
@@ -29,6 +31,8 @@ export function isStop(question: Question): question is (typeof stops)[number] {
 
 /** The load goes to the first topic of the plan. Times count from the moment at which the clients have started to work. */
 export interface PlannedWhatIf {
+  /** A client with a model of its own. Default: samsa's client, with the timeouts and commits that the plan gives it. */
+  readonly client?: 'kafkajs'
   readonly producer: PlannedProducer
   readonly consumer: PlannedConsumer
   /** The replicas of all partitions of each topic, with the leader first. */
@@ -52,9 +56,9 @@ export interface PlannedWhatIf {
   }
 }
 
-/** A backlog arrives at once in the first partition. Other bursts have a record for each partition every `everyMs`. */
+/** A backlog arrives at once in one partition, by default the first. Other bursts have a record for each partition every `everyMs`. */
 export type Burst =
-  | { readonly kind: 'backlog'; readonly atMs: number; readonly count: number; readonly workMs: number }
+  | { readonly kind: 'backlog'; readonly atMs: number; readonly count: number; readonly workMs: number; readonly partition?: number }
   | { readonly kind: 'stream'; readonly atMs: number; readonly count: number; readonly everyMs: number }
 
 export interface PlannedProducer {
@@ -62,11 +66,11 @@ export interface PlannedProducer {
   readonly idempotent: boolean
   readonly maxInFlight: number
   readonly retries: number
-  /** Whether each record is retried by itself, while later ones go ahead. Default: the retries of a partition keep its queue. */
-  readonly retriesApart?: boolean
   readonly deliveryTimeoutMs: number
   /** Makes it transactional. It sends the records of an aborted transaction again. */
   readonly transactionTimeoutMs?: number
+  /** Whether each start of the process has another transactional id, so that it cannot end an earlier transaction. Default false. */
+  readonly changesId?: boolean
 }
 
 /**
@@ -84,8 +88,10 @@ export interface PlannedConsumer {
   readonly commitIntervalMs: number
   /** Whether an offset may be committed as soon as its record is handed to the application. */
   readonly storesEarly: boolean
-  /** Whether it starts again from the committed offsets if a commit times out. Default false. */
-  readonly restartsOnTimeout?: boolean
+  /** Only for kafkajs: how often it repeats a call. Default 5. */
+  readonly retries?: number
+  /** Only for kafkajs: whether every broker has records for it, so that no idle fetch loop sends heartbeats. Default false. */
+  readonly isFedByAllBrokers?: boolean
   readonly maxPollRecords: number
   readonly maxPollIntervalMs: number
   readonly reset: 'earliest' | 'latest' | 'error'

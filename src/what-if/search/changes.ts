@@ -51,6 +51,7 @@ function ofProducer({ shape: { client }, producer: { planned }, given }: Setup):
     ...when(planned.acks !== 'all', ['lost', ...OF_SENDS], set('acks=all', 'acks=-1')),
     // With idempotence, kafkajs can lose acknowledged records.
     ...when(!planned.idempotent && client !== 'kafkajs', OF_SENDS, ...withIdempotence),
+    ...when(client === 'kafkajs' && planned.idempotent && planned.transactionTimeoutMs === undefined, ['lost', 'writesStop'], set('idempotent=false')),
   ]
 }
 

@@ -99,6 +99,7 @@ export function planOf(setup: Setup, { parts, forMs, timing, metadataAgeMsMax = 
       ...(timing?.faults ?? []).map((fault, index) => ({ id: FIRST_TIMING_ID + index, ...fault })),
     ],
     whatIf: {
+      ...(setup.shape.client === 'kafkajs' && { client: 'kafkajs' }),
       producer: producer.planned,
       consumer: { ...consumer.planned, commitIntervalMs: Math.max(1, consumer.planned.commitIntervalMs) },
       placement: {

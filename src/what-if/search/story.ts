@@ -1,9 +1,8 @@
 /** Selects the few lines of a timeline that explain a harm. */
 
 import { CONSUMERS, isStop, type Question } from '../../sim/plan/what-if.ts'
-import { COMMITTED, HANDLED, HANDLES } from '../../sim/programs/what-if/consumer.ts'
 import type { Harm } from '../../sim/programs/what-if/effects.ts'
-import { RETRIES } from '../../sim/programs/what-if/producer.ts'
+import { COMMITTED, HANDLED, HANDLES, RETRIES } from '../../sim/programs/what-if/ledger.ts'
 import type { RunEntry } from '../../sim/run/verdict.ts'
 import { isOfTiming } from './disruptions.ts'
 import { TOPIC } from './plan-of.ts'

@@ -8,7 +8,7 @@ import type { Given } from './given.ts'
 import type { Names } from './names.ts'
 import type { Premises } from './premises.ts'
 
-type Connection = Pick<PlannedClient, 'like'> & {
+type Connection = {
   readonly timeouts: NonNullable<PlannedClient['timeouts']> & {
     readonly requestTimeoutMs: number
     readonly metadataMaxAgeMs: number

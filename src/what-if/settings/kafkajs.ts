@@ -1,68 +1,46 @@
 /**
- * kafkajs with `eachMessage`. The names are those of its options, such as `retry.retries`. While it has records from every
- * broker, it sends heartbeats only between two records, so the session bounds the time for one. With `autoCommit=false` the
- * application commits after each record.
- * Source: `src/index.js`, `src/producer/index.js`, and `runner.js` and `fetchManager.js` in `src/consumer` of 2.2.4.
+ * kafkajs with `eachMessage`. The names are those of its options, such as `retry.retries`. Its behaviour is modelled in
+ * `src/sim/programs/what-if/kafkajs`. Source: `src/index.js`, `src/producer/index.js` and `src/consumer/index.js` of 2.2.4.
  */
 
 import { REMEMBERED_BATCHES } from '../../protocol/record-batch.ts'
-import { gap } from '../gap.ts'
 import { ACKS, type ClientModel, UNLIMITED } from './client-model.ts'
 import type { Given } from './given.ts'
 import { anyOf } from './names.ts'
 
-/** With these versions a client gets no hint of a new leader, and no notice that its log was truncated. */
-const like = 'kafka-2.4'
-
-/** The time for a call besides the backoffs of its retries. */
-const CALL_MS = 1000
-
-const REUSED_SEQUENCES = gap(
-  'Not modelled: with idempotent=true or transactions, kafkajs gives the sequence number of a failed request to the next send. That can lose acknowledged records, and repeat or reorder others.',
-)
-const UNSENT_COMMIT = gap(
-  'Not modelled: after disconnect(), commitOffsets() of kafkajs resolves without sending, so a clean restart repeats the record in work.',
-  { questions: ['handledTwice'], level: 'routine' },
-)
+/** Also with `idempotent=true`, because `Kafka.producer` hides the higher default that its producer has for that. */
+const RETRIES = 5
 
 export const kafkajs: ClientModel = {
   producer(given) {
     const isTransactional = given.isSet('transactionalId')
-    const idempotent = (given.flag('idempotent') ?? false) || isTransactional
+    const isAsked = given.flag('idempotent') ?? false
+    const idempotent = isAsked || isTransactional
     const acks = given.choice('acks', ACKS) ?? 'all'
-    const retries = given.integer('retry.retries', 0, Infinity) ?? (idempotent ? UNLIMITED : 5)
-    if (idempotent && (acks !== 'all' || retries === 0))
+    const retries = retriesIn(given)
+    if ((idempotent && acks !== 'all') || (isAsked && retries === 0))
       throw given.refusal('idempotent', 'kafkajs refuses idempotence and transactions without acks=-1 and a retry')
     const inFlight = given.integer('maxInFlightRequests', 1) ?? UNLIMITED
     const maxInFlight = idempotent ? Math.min(inFlight, REMEMBERED_BATCHES) : inFlight
     const transactionTimeoutMs = given.integer('transactionTimeout', 1) ?? 60_000
-    const planned = { acks, idempotent, retries, retriesApart: !idempotent, maxInFlight, deliveryTimeoutMs: UNLIMITED }
+    const planned = { acks, idempotent, retries, maxInFlight, deliveryTimeoutMs: UNLIMITED }
     return {
       planned: { ...planned, ...(isTransactional && { transactionTimeoutMs }) },
-      connection: { like, timeouts: timeoutsIn(given) },
-      gaps: idempotent ? [REUSED_SEQUENCES] : [],
+      connection: { timeouts: timeoutsIn(given) },
     }
   },
   consumer(given, { brokers, partitions, workMs }) {
     const sessionTimeoutMs = given.integer('sessionTimeout', 1) ?? 30_000
     // It has a fetch loop for each broker, and one that gets no records sends heartbeats during the handler.
     const hasIdleLoop = partitions < brokers
-    const timeouts = timeoutsIn(given)
-    const retries = Math.min(given.integer('retry.retries', 0, Infinity) ?? 5, 20)
-    const backoffs = Array.from({ length: retries }, (_, at) =>
-      Math.min(timeouts.retryBackoffMs * (1 << at), timeouts.retryBackoffMaxMs),
-    )
-    const retriesMs = Math.min(
-      UNLIMITED,
-      backoffs.reduce((sum, ms) => sum + ms, CALL_MS),
-    )
     const isAutomatic = given.flag('autoCommit') ?? true
     return {
       planned: {
         commits: isAutomatic ? 'after-batch' : 'after-poll',
         commitIntervalMs: UNLIMITED,
         storesEarly: false,
-        restartsOnTimeout: true,
+        retries: retriesIn(given),
+        isFedByAllBrokers: !hasIdleLoop,
         maxPollRecords: 1,
         maxPollIntervalMs: hasIdleLoop ? sessionTimeoutMs + 2 * workMs : sessionTimeoutMs,
         reset: given.flag('fromBeginning') === true ? 'earliest' : 'latest',
@@ -73,8 +51,7 @@ export const kafkajs: ClientModel = {
         heartbeatIntervalMs: given.integer('heartbeatInterval', 1) ?? 3000,
         assignors: ['roundrobin'],
       },
-      connection: { like, timeouts: { ...timeouts, defaultApiTimeoutMs: retriesMs } },
-      gaps: isAutomatic ? [] : [UNSENT_COMMIT],
+      connection: { timeouts: timeoutsIn(given) },
     }
   },
   irrelevant: anyOf('clientId|logLevel|allowAutoTopicCreation'),
@@ -98,9 +75,12 @@ export const kafkajs: ClientModel = {
   },
   differences: [
     'A slow handler costs a consumer of kafkajs its session only while it has records from every broker. That is assumed to be possible if the topic has a partition for each broker.',
-    'kafkajs retries each call of send by itself, so calls that overlap can change their order after any retry, also with maxInFlightRequests=1. The simulated idempotent producer keeps one queue for each partition instead.',
-    'The producer of kafkajs also counts failed connections as retries, so it gives up sooner.',
+    'A consumer of kafkajs that has crashed without a restart is assumed to end its process, which is restarted.',
   ],
+}
+
+function retriesIn(given: Given): number {
+  return Math.min(UNLIMITED, given.integer('retry.retries', 0, Infinity) ?? RETRIES)
 }
 
 function timeoutsIn(given: Given) {

@@ -3,8 +3,7 @@
 import type { Chooser } from '../../../src/sim/draws/chooser.ts'
 import { type ClientName, clientNames, type WhatIfSettings, type WhatIfSetup } from '../../../src/what-if/options.ts'
 
-export function drawnSetup(choose: Chooser): WhatIfSetup {
-  const client = choose.pick('client', clientNames)
+export function drawnSetup(choose: Chooser, client: ClientName = choose.pick('client', clientNames)): WhatIfSetup {
   const brokers = choose.pick('brokers', [2, 3, 3, 3, 3, 5])
   const replicas = Math.min(brokers, choose.pick('replicas', [1, 2, 3, 3, 3, 3]))
   const internal = Math.min(brokers, choose.pick('internal', [1, 3, 3, 3]))
@@ -72,7 +71,7 @@ const shared = [
 const producers: Readonly<Record<ClientName, readonly WhatIfSettings[]>> = {
   java: shared,
   librdkafka: shared,
-  kafkajs: [{}, {}, { acks: 1 }, { idempotent: true }, { maxInFlightRequests: 1 }, { transactionalId: 'shop' }],
+  kafkajs: [{}, { acks: 0 }, { acks: 1 }, { idempotent: true }, { idempotent: true, 'retry.retries': 10 }, { maxInFlightRequests: 1 }, { transactionalId: 'shop' }],
 }
 
 const ofGroups = [

@@ -1,7 +1,7 @@
 /**
- * One incarnation of a consuming application in a `what-if` run. It handles one record at a time, and the record has its effect
- * when the handler ends. The style of its commits makes it act as Java's consumer, librdkafka or kafkajs. All three commit before
- * they give up a partition. On SIGTERM the application finishes the records of its last poll, commits and leaves.
+ * One incarnation of a consuming application in a `what-if` run. It handles one record at a time. The style of its commits makes
+ * it act as Java's consumer or as librdkafka. Both commit before they give up a partition. On SIGTERM the application finishes the
+ * records of its last poll, commits and leaves.
  */
 
 import { Client } from '../../../client/client.ts'
@@ -9,27 +9,17 @@ import type { ConsumedRecord } from '../../../client/fetched-records.ts'
 import type { CommittedOffset } from '../../../client/group/committed-offsets.ts'
 import type { GroupConsumer, GroupPollOutcome } from '../../../client/group/group-consumer.ts'
 import { partitionName } from '../../../client/topic-partition.ts'
-import type { Step } from '../../faults/step.ts'
-import type { PlannedConsumer } from '../../plan/what-if.ts'
+import { GROUP, type PlannedConsumer } from '../../plan/what-if.ts'
 import { clientOptionsOf } from '../client-options.ts'
 import type { Machine, ProgramContext } from '../program.ts'
-import { type Ledger, recordName } from './ledger.ts'
-
-export const GROUP = 'app'
+import { Handler } from './handler.ts'
+import { COMMITTED, HANDLES, type Ledger } from './ledger.ts'
 
 const POLL_MS = 1000
-/** The time to handle a record that is not part of a backlog. */
-const QUICK_MS = 1
-/** A handler notes its progress this often. */
-const SLICE_MS = 1000
-/** The starts of the lines that it logs in routine work. */
-export const HANDLES = 'starts to handle'
-export const HANDLED = 'has handled'
-export const COMMITTED = 'has committed'
 
 export class ConsumingApplication {
   readonly #machine: Machine
-  readonly #context: ProgramContext
+  readonly #handler: Handler
   readonly #planned: PlannedConsumer
   readonly #ledger: Ledger
   readonly #member: GroupConsumer
@@ -47,7 +37,7 @@ export class ConsumingApplication {
     const planned = context.plan.whatIf!.consumer
     const { protocol, sessionTimeoutMs, heartbeatIntervalMs, assignors, reset } = planned
     this.#machine = machine
-    this.#context = context
+    this.#handler = new Handler(machine, context, ledger, () => this.#member.assignment.map(({ partition }) => partition))
     this.#planned = planned
     this.#ledger = ledger
     this.#committedUs = ledger.nowUs()
@@ -70,7 +60,7 @@ export class ConsumingApplication {
   }
 
   async run(): Promise<void> {
-    const { commits, commitIntervalMs, restartsOnTimeout } = this.#planned
+    const { commits, commitIntervalMs } = this.#planned
     void this.#machine.serve().then(() => {
       this.#isStopping = true
     })
@@ -78,9 +68,7 @@ export class ConsumingApplication {
     while (!this.#isStopping) {
       const isDue = this.#ledger.nowUs() - this.#committedUs >= commitIntervalMs * 1000
       if (commits === 'in-poll' && isDue) this.#commitInBackground()
-      const mayEndBatch = commits === 'after-batch' && this.#eligible.length > 0
-      await this.#follow(await this.#member.poll(mayEndBatch ? 0 : POLL_MS))
-      if (this.#hasTimedOut && restartsOnTimeout) return this.#machine.log('has used up its retries, and starts again')
+      await this.#follow(await this.#member.poll(POLL_MS))
     }
     await this.#commit()
     await this.#member.leave()
@@ -109,7 +97,7 @@ export class ConsumingApplication {
 
   async #handleAll(records: readonly ConsumedRecord[]): Promise<void> {
     const { commits, storesEarly } = this.#planned
-    if (records.length === 0) return commits === 'after-batch' ? await this.#commit() : undefined
+    if (records.length === 0) return
     const positions = this.#member.positions()
     if (storesEarly) this.#eligible = positions
     for (const record of records) await this.#handle(record)
@@ -117,33 +105,17 @@ export class ConsumingApplication {
     if (commits !== 'after-poll') return
     // An application that commits by itself does not read on while its commit times out: it tries again, or it crashes.
     do await this.#commit()
-    while (this.#hasTimedOut && !this.#isStopping && !this.#planned.restartsOnTimeout)
+    while (this.#hasTimedOut && !this.#isStopping)
   }
 
   async #handle(record: ConsumedRecord): Promise<void> {
-    const { log, sleep } = this.#machine
-    const entry = this.#ledger.entryOf(record)
-    const { workMs = QUICK_MS } = entry
-    const isInBacklog = entry.workMs !== undefined
-    const named = `${recordName(entry)}, at offset ${record.offset} of ${partitionName(record)}`
+    const isInBacklog = this.#ledger.entryOf(record).workMs !== undefined
     if (isInBacklog && !this.#wasInBacklog && this.#commitsDuringRecord) {
-      log(`${HANDLES} ${named}`)
-      void this.#commit().then(() => this.#step({ step: 'commit', when: 'after' }))
+      this.#machine.log(`${HANDLES} ${this.#handler.nameOf(record)}`)
+      void this.#commit().then(() => this.#handler.step({ step: 'commit', when: 'after' }))
     }
     this.#wasInBacklog = isInBacklog
-    for (let leftMs = workMs; leftMs > 0; leftMs -= SLICE_MS) {
-      await sleep(Math.min(leftMs, SLICE_MS))
-      if (entry.handled.length > 0) continue
-      for (const { partition } of this.#member.assignment) this.#ledger.workedUs[partition]!.push(this.#ledger.nowUs())
-    }
-    this.#ledger.noteHandled(entry, record.offset)
-    log(`${HANDLED} ${named}`)
-    if (isInBacklog && this.#step({ step: 'effect', when: 'after' })) await sleep(1)
-  }
-
-  /** Returns whether it triggers a fault. */
-  #step(step: Pick<Step, 'step' | 'when'>): boolean {
-    return this.#context.onStep({ process: 'consumer', instance: this.#machine.name, ...step }) !== undefined
+    await this.#handler.handle(record)
   }
 
   async #commitPeriodically(): Promise<void> {
@@ -171,8 +143,7 @@ export class ConsumingApplication {
       const named = offsets.map((at) => `offset ${at.offset} of ${partitionName(at)}`).join(' and ')
       this.#machine.log(outcome.kind === 'ok' ? `${COMMITTED} ${named}` : `cannot commit ${named}: ${outcome.error}`)
       this.#hasTimedOut = outcome.kind === 'failed' && outcome.error === 'API_TIMED_OUT'
-      const isRepeated = outcome.kind === 'failed' && this.#planned.commits !== 'after-batch'
-      if (isRepeated && this.#eligible.length === 0) this.#eligible = offsets
+      if (outcome.kind === 'failed' && this.#eligible.length === 0) this.#eligible = offsets
       this.#committing = undefined
     })
     await this.#committing

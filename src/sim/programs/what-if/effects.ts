@@ -3,7 +3,7 @@
 import { duration } from '../../../render/figures.ts'
 import { type PlannedWhatIf, type Question, stops } from '../../plan/what-if.ts'
 import { type Entry, type Ledger, recordName } from './ledger.ts'
-import { STEADY_MS } from './producer.ts'
+import { STEADY_MS } from './load.ts'
 
 /** What the faults of a run did to the records. */
 export interface Effects {

@@ -2,6 +2,13 @@
 
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
 
+/** The starts of the lines that a consumer logs in routine work. */
+export const HANDLES = 'starts to handle'
+export const HANDLED = 'has handled'
+export const COMMITTED = 'has committed'
+/** The start of the line that the producer logs for the first retry of a batch. */
+export const RETRIES = 'must send a batch again'
+
 export interface Entry {
   /** Counted from 0 in the order of sending. It is the record's value. */
   readonly id: number

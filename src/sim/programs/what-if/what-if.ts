@@ -3,13 +3,16 @@
 import type { Client } from '../../../client/client.ts'
 import { readRanges } from '../../../client/read-ranges.ts'
 import { errorCode } from '../../../protocol/errors.ts'
-import { CONSUMERS, FINAL_READER, PRODUCER, WHAT_IF } from '../../plan/what-if.ts'
+import { CONSUMERS, FINAL_READER, GROUP, PRODUCER, WHAT_IF } from '../../plan/what-if.ts'
 import { CheckFailed } from '../check-failed.ts'
 import type { Machine, ObservedModel, Program, ProgramContext, ProgramProcess, RunningProgram } from '../program.ts'
-import { ConsumingApplication, GROUP } from './consumer.ts'
+import { ConsumingApplication } from './consumer.ts'
 import { type Effects, judge, type Stored } from './effects.ts'
+import { consumeWithKafkajs, modelledKafkajs, produceWithKafkajs } from './kafkajs/applications.ts'
+import type { Kafkajs } from './kafkajs/kafkajs.ts'
 import { Ledger } from './ledger.ts'
-import { ProducingApplication } from './producer.ts'
+import { Load } from './load.ts'
+import { produce } from './producer.ts'
 
 export const whatIfProgram: Program = {
   name: WHAT_IF,
@@ -22,21 +25,29 @@ export class RunningWhatIf implements RunningProgram {
   readonly finalCheck = { name: FINAL_READER, main: (machine: Machine) => this.#readTopic(machine) }
   readonly #context: ProgramContext
   readonly #ledger: Ledger
-  readonly #producer: ProducingApplication
+  readonly #load: Load
   readonly #partitions: readonly { readonly topic: string; readonly partition: number }[]
   /** Undefined until the whole topic has been read. */
   #logs: readonly (readonly Stored[])[] | undefined
 
-  constructor(context: ProgramContext) {
+  /** `kafkajs` is used if the plan has that client. */
+  constructor(context: ProgramContext, kafkajs: Kafkajs = modelledKafkajs) {
     const { name: topic, partitions } = context.plan.topics[0]!
     const ledger = new Ledger(partitions, context.nowUs)
     this.#context = context
     this.#ledger = ledger
-    this.#producer = new ProducingApplication(context, ledger)
+    const load = new Load(context, ledger)
+    this.#load = load
     this.#partitions = Array.from({ length: partitions }, (_, partition) => ({ topic, partition }))
-    const consume = (machine: Machine) => new ConsumingApplication(machine, context, ledger).run()
+    const isKafkajs = context.plan.whatIf!.client === 'kafkajs'
+    const send = (machine: Machine) =>
+      isKafkajs ? produceWithKafkajs(kafkajs, machine, context, load) : produce(machine, context, load)
+    const consume = (machine: Machine) =>
+      isKafkajs
+        ? consumeWithKafkajs(kafkajs, machine, context, ledger)
+        : new ConsumingApplication(machine, context, ledger).run()
     this.processes = [
-      { name: PRODUCER, restart: 'always', main: (machine) => this.#producer.main(machine) },
+      { name: PRODUCER, restart: 'always', main: send },
       ...CONSUMERS.map((name) => ({ name, restart: 'always' as const, main: consume })),
     ]
   }
@@ -56,7 +67,7 @@ export class RunningWhatIf implements RunningProgram {
     const offsets = this.#partitions.map((at) => ({ ...at, offset: 0 }))
     const outcome = await client.setCommittedOffsets(GROUP, offsets)
     if (outcome.kind === 'failed') throw new CheckFailed(CLIENTS_START, outcome.message, { kind: 'liveness' })
-    this.#producer.startLoad()
+    this.#load.startSteady()
   }
 
   /** Whether records are flowing, and the consumers have shared the partitions. */
@@ -67,7 +78,7 @@ export class RunningWhatIf implements RunningProgram {
 
   begin(): void {
     this.#ledger.begunUs = this.#ledger.nowUs()
-    this.#producer.startBursts()
+    this.#load.startBursts()
   }
 
   /** Whether each partition has a handled record that was created at this time or later. */
