@@ -77,5 +77,6 @@ export { type GenerateOptions, generatePlan } from './sim/swarm/single-broker-pl
 export type { Level as WhatIfLevel } from './what-if/levels.ts'
 export { WhatIfError, type WhatIfOptions, type WhatIfSetup } from './what-if/options.ts'
 export type { WhatIfAnswer, WhatIfResult } from './what-if/result.ts'
+export type { IncidentKind as WhatIfIncidentKind } from './what-if/scope.ts'
 export type { ClientSecurity } from './wire/client-security.ts'
 export type { TlsOptions } from './world/tls.ts'

@@ -15,7 +15,14 @@ const JOBS_USUAL_MAX = 4
  */
 export async function whatIf(options: WhatIfOptions = {}): Promise<WhatIfResult> {
   checkOptions(options)
-  const { jobs = Math.min(availableParallelism(), JOBS_USUAL_MAX), remedy = true, onProgress, ...given } = options
+  const { jobs = Math.min(availableParallelism(), JOBS_USUAL_MAX), remedy = true, onProgress, ...rest } = options
+  const { kinds, without, upTo, incident, ...given } = rest
+  const scope = {
+    ...(kinds && { kinds }),
+    ...(without && { without }),
+    ...(upTo && { upTo }),
+    ...(incident !== undefined && { incident }),
+  }
   const { setupOf } = await import('../what-if/setup.ts')
   const { resultOf } = await import('../what-if/answers.ts')
   const { openWorkPool, simulatorIn } = await import('./workers/open-work-pool.ts')
@@ -24,12 +31,16 @@ export async function whatIf(options: WhatIfOptions = {}): Promise<WhatIfResult>
   const simulator = simulatorIn(pool)
   let runs = 0
   try {
-    return await resultOf(setup, { remedy, samsaVersion: packageVersion() }, async (plan, stage, record = false) => {
-      const result = await simulator.run(plan, { record })
-      runs++
-      onProgress?.({ stage, runs })
-      return result
-    })
+    return await resultOf(
+      setup,
+      { remedy, samsaVersion: packageVersion(), scope },
+      async (plan, stage, record = false) => {
+        const result = await simulator.run(plan, { record })
+        runs++
+        onProgress?.({ stage, runs })
+        return result
+      },
+    )
   } finally {
     await pool.close()
   }

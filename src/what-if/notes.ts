@@ -3,7 +3,10 @@
 import { counted, duration } from '../render/figures.ts'
 import { stops } from '../sim/plan/what-if.ts'
 import { type Gap, gap, OF_GROUP } from './gap.ts'
-import { BACKLOG_MS_MAX, WAIT_MS_MAX } from './search/incidents.ts'
+import { levels } from './levels.ts'
+import type { Scope } from './scope.ts'
+import { BACKLOG_MS_MAX, pollMsOf, TRANSACTION_MS_MAX } from './search/client-incidents.ts'
+import { WAIT_MS_MAX } from './search/waits.ts'
 import { clientModels } from './settings/client-settings.ts'
 import type { Setup } from './setup.ts'
 
@@ -55,7 +58,8 @@ function long(ms: number): string {
 }
 
 /** All that may change an answer and is not modelled: the setup's own gaps, and what its incidents cannot reach. */
-export function gapsOf({ gaps, shape, cluster, producer, consumer, sessionMs }: Setup): readonly Gap[] {
+export function gapsOf(setup: Setup): readonly Gap[] {
+  const { gaps, shape, cluster, producer, consumer, sessionMs } = setup
   const { maxPollIntervalMs, maxPollRecords } = consumer.planned
   const isTooSlow = maxPollIntervalMs > BACKLOG_MS_MAX && maxPollRecords * shape.workMs > maxPollIntervalMs
   const waits = [
@@ -72,10 +76,32 @@ export function gapsOf({ gaps, shape, cluster, producer, consumer, sessionMs }: 
     ...(isTooSlow
       ? [gap('Not modelled: a poll that takes longer than so high a max.poll.interval.ms.', OF_GROUP)]
       : []),
+    ...gapsOfPauses(setup),
     ...waits
       .filter(([, ms]) => ms > WAIT_MS_MAX)
       .map(([what, , reach]) => gap(`Not modelled: an incident that outlasts ${what}.`, { level: 'one', ...reach })),
   ]
+}
+
+/** The waits of consumers that are too long for a run. */
+function gapsOfPauses(setup: Setup): readonly Gap[] {
+  const { transactionTimeoutMs = 0 } = setup.producer.planned
+  const isBlocked =
+    transactionTimeoutMs > TRANSACTION_MS_MAX && setup.consumer.planned.isolationLevel === 'read_committed'
+  const longer = (ms: number, cause: string, level: Gap['level']) =>
+    gap(`Not modelled: reads can pause for ${duration(ms)} ${cause}.`, { questions: ['readsStop'], level })
+  return [
+    ...(pollMsOf(setup) > BACKLOG_MS_MAX
+      ? [longer(pollMsOf(setup), 'while a rebalance waits for a poll', 'routine')]
+      : []),
+    ...(isBlocked ? [longer(transactionTimeoutMs, 'behind the transaction of a dead producer', 'one')] : []),
+  ]
+}
+
+/** A limit above the levels that were searched is not decided. */
+export function gapsOfScope({ upTo = 'disaster' }: Scope): readonly Gap[] {
+  const level = levels[levels.indexOf(upTo) + 1]
+  return level === undefined ? [] : [gap(`Not tried: the incidents above the level ${upTo}.`, { level })]
 }
 
 /** How the simulation differs from the setup, and what it leaves out. */

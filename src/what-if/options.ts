@@ -1,6 +1,8 @@
 /** The options of `whatIf`, and the error for those that cannot be used. */
 
 import { anyText, integer, listOf, mapOf, must, object, oneOf, problemOf, trueOrFalse } from '../world/checks.ts'
+import { levels } from './levels.ts'
+import { incidentKinds, type Scope } from './scope.ts'
 
 export const clientNames = ['java', 'librdkafka', 'kafkajs'] as const
 export type ClientName = (typeof clientNames)[number]
@@ -20,6 +22,15 @@ export interface WhatIfSetup {
   readonly racks?: number
   /** The replicas of a partition are in this many racks. Default: as many as possible. */
   readonly replicaRacks?: number
+  /** The name of each broker's rack or zone. It takes the place of `racks` and `replicaRacks`. */
+  readonly brokerRacks?: readonly string[]
+  /** The name of each controller's rack. Default: they take the brokers' racks in turn. */
+  readonly controllerRacks?: readonly string[]
+  /**
+   * The rack of each replica of one partition, with the leader's first: of the topic, of the group's offsets, and of the
+   * transactions' state. A list also gives the number of replicas. It needs `brokerRacks`. Default: as many racks as possible.
+   */
+  readonly replicasIn?: { readonly [Each in Log]?: readonly string[] }
   /** Default: `num.partitions`. */
   readonly partitions?: number
   /** Default: `default.replication.factor`. */
@@ -37,8 +48,11 @@ export interface WhatIfSetup {
   readonly workMs?: number
 }
 
+/** The logs whose replicas matter. */
+export type Log = 'topic' | 'offsets' | 'transactions'
+
 /** The setup, and how `whatIf` searches. */
-export interface WhatIfOptions extends WhatIfSetup {
+export interface WhatIfOptions extends WhatIfSetup, Scope {
   /** Whether it looks for a change of the settings that gives better answers, and searches that too. Default true. */
   readonly remedy?: boolean
   /** The number of threads. It does not change the answers. Default: one for each core, and at most 4. */
@@ -87,11 +101,24 @@ const SETTINGS_MAX = 1000
 
 const value = must('text, a number, true or false', (given) => ['string', 'number', 'boolean'].includes(typeof given))
 const settings = { ...mapOf(value, anyText), maxProperties: SETTINGS_MAX }
+const RACK_CHARACTERS_MAX = 255
+const isRack = (given: unknown) =>
+  typeof given === 'string' && given.trim() !== '' && given.length <= RACK_CHARACTERS_MAX
+const racks = (max: number) => ({ ...listOf(must("a rack's name", isRack), max), minItems: 1 })
+const ofReplicas = racks(optionsMax.replicas)
+const kinds = listOf(oneOf(...incidentKinds), SETTINGS_MAX)
 const shape = object(
   {},
   {
     ...Object.fromEntries(Object.entries(optionsMax).map(([name, max]) => [name, integer(1, max)])),
     combined: trueOrFalse,
+    brokerRacks: racks(optionsMax.brokers),
+    controllerRacks: racks(optionsMax.controllers),
+    replicasIn: object({}, { topic: ofReplicas, offsets: ofReplicas, transactions: ofReplicas }),
+    kinds: { ...kinds, minItems: 1 },
+    without: kinds,
+    upTo: oneOf(...levels),
+    incident: anyText,
     remedy: trueOrFalse,
     client: oneOf(...clientNames),
     settings,

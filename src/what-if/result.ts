@@ -5,6 +5,7 @@ import type { Question } from '../sim/plan/what-if.ts'
 import type { Gap } from './gap.ts'
 import type { Level } from './levels.ts'
 import type { Part } from './options.ts'
+import type { IncidentKind, Scope } from './scope.ts'
 import type { SettingUse } from './settings/given.ts'
 import type { Shape } from './setup.ts'
 
@@ -13,6 +14,12 @@ export interface WhatIfResult {
   readonly samsaVersion: string
   readonly setup: Shape
   readonly answers: { readonly [Each in Question]: WhatIfAnswer }
+  /** Which incidents were asked for. */
+  readonly scope: Scope
+  /** The answers for each kind of incident that was tried by itself. */
+  readonly kinds: { readonly [Each in IncidentKind]?: KindAnswer }
+  /** The run of the incident that the scope names, or else of the steady load. Its plan has the settings that were read. */
+  readonly run: Finding
   /** The mildest incident in which the producer gave up a record, and reported that to its application. */
   readonly failedSends: { readonly level: Level; readonly incident: string; readonly error: string } | null
   /** Null if no change of the settings is known that gives a better answer, or if none was asked for. */
@@ -36,11 +43,34 @@ export interface WhatIfAnswer {
   readonly level: Level | null
   readonly finding: Finding | null
   /** For the two questions about progress: the longest stall that ended by itself, up to the level `one`. */
-  readonly pause: { readonly ms: number; readonly level: Level; readonly incident: string } | null
+  readonly pause: Pause | null
 }
 
-export interface Finding {
+/** Names an incident. Programs should use `id` and `kinds`, because the words may change. */
+export interface NamedIncident {
+  /** Such as `kill:leader`. It is the same in every setup that has this incident. */
+  readonly id: string
+  /** One for each failure. */
+  readonly kinds: readonly IncidentKind[]
   readonly incident: string
+}
+
+export interface Pause extends NamedIncident {
+  readonly ms: number
+  readonly level: Level
+}
+
+/** What the incidents of one kind do. */
+export interface KindAnswer {
+  /** The first incident with each harm. */
+  readonly harms: { readonly [Each in Question]?: NamedIncident }
+  /** The longest stalls that ended by themselves. A stall that lasts as long as its incident is among `harms` instead. */
+  readonly pauses: { readonly writesStop: Pause | null; readonly readsStop: Pause | null }
+  /** The questions that one of its incidents could not decide. */
+  readonly undecided: readonly Question[]
+}
+
+export interface Finding extends NamedIncident {
   /** What was observed. */
   readonly message: string
   /** The events that led to it. Times count from the start of the cluster. */
@@ -51,12 +81,15 @@ export interface Finding {
   readonly plan: Plan
 }
 
-export interface Tried {
+export interface Tried extends NamedIncident {
   readonly level: Level
-  readonly incident: string
-  /** A stop is among them only if it lasted through the longest form of the incident. */
+  /** A stop is among them only if it also lasted through a longer form of the incident. */
   readonly harms: readonly Question[]
-  /** The longest times without progress. */
+  /** The stalls that lasted as long as the incident, and that no longer form of it has decided. */
+  readonly stalls: readonly Question[]
+  /** The questions whose harm or pause is that of the longest form of the incident. */
+  readonly prolonged: readonly Question[]
+  /** The longest times without progress. For a stop or a stall, that is only the length of the incident. */
   readonly pausesMs: { readonly writesStop: number; readonly readsStop: number }
   /** The questions that this run could not decide, and why. */
   readonly undecided: { readonly questions: readonly Question[]; readonly reason: string } | null
@@ -65,7 +98,14 @@ export interface Tried {
 export interface Remedy {
   readonly changes: readonly Change[]
   /** From a complete search with the changes. */
-  readonly answers: { readonly [Each in Question]: { readonly level: Level | null; readonly incident: string | null } }
+  readonly answers: {
+    readonly [Each in Question]: {
+      readonly level: Level | null
+      readonly incident: string | null
+      /** The incidents at the answer's former level that no longer have the harm. */
+      readonly prevented: readonly Omit<NamedIncident, 'kinds'>[]
+    }
+  }
   /** How many incidents of that search left a question undecided. */
   readonly undecided: number
 }

@@ -1,13 +1,13 @@
 /**
- * Turns a user's options into the small cluster that is simulated. Partitions fail independently, and a broker without a replica
- * cannot harm a record. So at most two partitions are simulated, on the same brokers, and no broker that has no role.
+ * Turns a user's options into the small cluster that is simulated. Partitions fail independently, so at most two are
+ * simulated, on the same brokers.
  */
 
 import { counted } from '../render/figures.ts'
-import { NODE_ID_MAX } from '../sim/plan/topology.ts'
 import { CONSUMERS } from '../sim/plan/what-if.ts'
 import { type Gap, gap, OF_GROUP } from './gap.ts'
 import { type ClientName, optionsMax, WhatIfError, type WhatIfSetup } from './options.ts'
+import { type Placement, placementOf } from './placement.ts'
 import type { ModelledConsumer, ModelledProducer } from './settings/client-model.ts'
 import { clientSettingsOf } from './settings/client-settings.ts'
 import { type ClusterSettings, clusterSettingsOf } from './settings/cluster-settings.ts'
@@ -21,13 +21,15 @@ export interface Shape {
   readonly combined: boolean
   readonly racks: number | null
   readonly replicaRacks: number | null
+  /** As they are given or assumed. */
+  readonly controllerRacks: readonly string[] | null
   readonly partitions: number
   readonly replicas: number
   readonly client: ClientName
   readonly workMs: number
 }
 
-export interface Setup {
+export interface Setup extends Pick<Placement, 'replicas' | 'controllers' | 'racks'> {
   /** The user's options, with only the settings that were read. So it has no password. */
   readonly given: WhatIfSetup
   readonly shape: Shape
@@ -41,8 +43,6 @@ export interface Setup {
   readonly gaps: readonly Gap[]
   /** How many of each are simulated. The brokers have the ids from 1. */
   readonly simulated: Pick<Shape, 'brokers' | 'controllers' | 'partitions'>
-  /** The brokers of each log, with the leader first. The coordinators are on the last broker. */
-  readonly replicas: { readonly [Log in 'topic' | 'offsets' | 'transactions']: readonly number[] }
   /** How long the group waits for a silent member. */
   readonly sessionMs: number
 }
@@ -78,16 +78,18 @@ export function setupOf(options: WhatIfSetup): Setup {
         : 'so many replicas cannot be simulated'
     throw settings.refusal(name, `${name} is ${factor}, and ${why}; set it to ${most}`)
   }
-  const offsets = factorOf('offsets.topic.replication.factor')
+  const { replicasIn } = options
+  const offsets = replicasIn?.offsets?.length ?? factorOf('offsets.topic.replication.factor')
   const isTransactional = producer.planned.transactionTimeoutMs !== undefined
-  const transactions = isTransactional ? factorOf('transaction.state.log.replication.factor') : 0
+  const transactions = isTransactional
+    ? (replicasIn?.transactions?.length ?? factorOf('transaction.state.log.replication.factor'))
+    : 0
   if (offsets === 1 && shape.brokers > 1)
     caveats.push(
       "The group's offsets have one replica. While its broker is down, no consumer can commit, start or take over.",
     )
-  const needed = Math.max(2, shape.replicas, offsets, transactions, shape.combined ? shape.controllers : 0)
-  const brokers = Math.min(shape.brokers, needed)
-  const ids = Array.from({ length: brokers }, (_, index) => index + 1)
+  const placement = placementOf({ ...shape, topic: shape.replicas, offsets, transactions }, options)
+  if (placement.assumed !== undefined) caveats.push(placement.assumed)
   const isClassic = consumer.planned.protocol === 'classic'
   // What was taken counts on all nodes, and so must a change that is added to it.
   const { onAllNodes: _, ...others } = options
@@ -100,7 +102,7 @@ export function setupOf(options: WhatIfSetup): Setup {
       producer: given.producer.taken,
       consumer: given.consumer.taken,
     },
-    shape,
+    shape: { ...shape, controllerRacks: placement.controllerRacks },
     cluster,
     producer,
     consumer,
@@ -108,15 +110,13 @@ export function setupOf(options: WhatIfSetup): Setup {
     gaps,
     uses: parts.flatMap(({ uses }) => uses),
     simulated: {
-      brokers,
-      controllers: shape.combined || brokers + shape.controllers <= NODE_ID_MAX ? shape.controllers : 3,
+      brokers: placement.brokers,
+      controllers: placement.controllers.length,
       partitions: Math.min(shape.partitions, CONSUMERS.length),
     },
-    replicas: {
-      topic: ids.slice(0, shape.replicas),
-      offsets: ids.toReversed().slice(0, offsets),
-      transactions: ids.toReversed().slice(0, transactions),
-    },
+    replicas: placement.replicas,
+    controllers: placement.controllers,
+    racks: placement.racks,
     sessionMs: isClassic
       ? consumer.planned.sessionTimeoutMs
       : cluster.broker.value('group.consumer.session.timeout.ms'),
@@ -125,10 +125,17 @@ export function setupOf(options: WhatIfSetup): Setup {
   return setup
 }
 
-function shapeOf(options: WhatIfSetup, { broker, isCombined = false, voters }: ClusterSettings): Shape {
-  const { brokers = 3, combined = isCombined, racks = null, client = 'java', workMs = 10 } = options
-  const { controllers = voters ?? (combined ? Math.min(brokers, 3) : 3) } = options
-  const { partitions = broker.value('num.partitions'), replicas = broker.value('default.replication.factor') } = options
+function shapeOf(
+  options: WhatIfSetup,
+  { broker, isCombined = false, voters }: ClusterSettings,
+): Omit<Shape, 'controllerRacks'> {
+  const { brokerRacks, controllerRacks, replicasIn } = options
+  const { brokers = brokerRacks?.length ?? 3, combined = isCombined, client = 'java', workMs = 10 } = options
+  const { controllers = controllerRacks?.length ?? voters ?? (combined ? Math.min(brokers, 3) : 3) } = options
+  const { partitions = broker.value('num.partitions') } = options
+  const { replicas = replicasIn?.topic?.length ?? broker.value('default.replication.factor') } = options
+  const racks = brokerRacks === undefined ? (options.racks ?? null) : new Set(brokerRacks).size
+  checkRacks(options, { broker: brokers, controller: controllers, replica: replicas })
   const ofBrokers = counted(brokers, 'broker')
   if (replicas > brokers) throw new WhatIfError(`${replicas} replicas do not fit on ${ofBrokers}; give more brokers`)
   if (combined && controllers > brokers)
@@ -138,7 +145,8 @@ function shapeOf(options: WhatIfSetup, { broker, isCombined = false, voters }: C
       `at most ${optionsMax.replicas} replicas and ${optionsMax.controllers} controllers can be simulated`,
     )
   const spread = racks === null ? null : Math.min(racks, replicas)
-  const { replicaRacks = spread } = options
+  const stated = replicasIn?.topic && new Set(replicasIn.topic).size
+  const replicaRacks = (brokerRacks === undefined ? options.replicaRacks : stated) ?? spread
   if (racks !== null && racks > brokers)
     throw new WhatIfError(`${ofBrokers} cannot be in ${racks} racks; give fewer racks`)
   if ((replicaRacks ?? 0) > (spread ?? 0))
@@ -146,6 +154,21 @@ function shapeOf(options: WhatIfSetup, { broker, isCombined = false, voters }: C
       `${counted(replicas, 'replica')} cannot be in ${replicaRacks} of ${racks ?? 'no'} racks; give more racks`,
     )
   return { brokers, controllers, combined, racks, replicaRacks, partitions, replicas, client, workMs }
+}
+
+/** Refuses a list of racks that does not fit what it describes. */
+function checkRacks(options: WhatIfSetup, counts: Record<'broker' | 'controller' | 'replica', number>): void {
+  const { racks, brokerRacks, controllerRacks, replicasIn } = options
+  if (brokerRacks === undefined && (replicasIn !== undefined || (controllerRacks !== undefined && racks === undefined)))
+    throw new WhatIfError("the racks of controllers or replicas say nothing without the brokers' racks; give those too")
+  const lists = { broker: brokerRacks, controller: controllerRacks, replica: replicasIn?.topic }
+  for (const what of ['broker', 'controller', 'replica'] as const) {
+    const { length = counts[what] } = lists[what] ?? {}
+    if (length !== counts[what])
+      throw new WhatIfError(
+        `the list of racks is for ${counted(length, what)}, and the setup has ${counts[what]}; name one rack for each`,
+      )
+  }
 }
 
 /** Refuses clients that could never start. */

@@ -5,6 +5,7 @@ import { questions } from '../../sim/plan/what-if.ts'
 import { levels } from '../../what-if/levels.ts'
 import { clientNames, optionsMax } from '../../what-if/options.ts'
 import type { FailOn } from '../../what-if/report/gate.ts'
+import { type IncidentKind, incidentKinds } from '../../what-if/scope.ts'
 import { didYouMean, similar } from '../../world/nearest-name.ts'
 import { withCommandConfig } from '../command-config-option.ts'
 import type { ExitCode } from '../exit-codes.ts'
@@ -14,7 +15,8 @@ import type { WhatIfFlags } from './what-if.ts'
 
 const AFTER = `
 Questions: ${questions.join(', ')}.
-Levels, from the mildest: ${levels.join(', ')}.`
+Levels, from the mildest: ${levels.join(', ')}.
+Kinds of incidents: ${incidentKinds.join(', ')}.`
 
 export function addWhatIf(program: Command, done: (code: ExitCode) => void): void {
   const count = (name: keyof typeof optionsMax) => integerIn(1, optionsMax[name])
@@ -27,6 +29,16 @@ export function addWhatIf(program: Command, done: (code: ExitCode) => void): voi
     .option('--controllers <n>', 'the number of controllers (default: 3)', count('controllers'))
     .option('--combined', 'the controllers run on brokers (default: as process.roles says, or separate)')
     .option('--racks <n>', 'the machines are spread over this many racks, each of which can fail', count('racks'))
+    .addOption(
+      new Option('--broker-racks <rack,…>', 'the rack or zone of each broker, such as a,b,c')
+        .argParser(racksIn)
+        .conflicts('racks'),
+    )
+    .option(
+      '--controller-racks <rack,…>',
+      "the same for the controllers (default: the brokers' racks in turn)",
+      racksIn,
+    )
     .option('--config <file>', "the brokers' server.properties")
     .option('--set <key=value>', "a broker setting, by Kafka's name; may be repeated", keyValue)
   withBootstrap(command, bootstrapOption('read the setup of --topic from this cluster, and change nothing there'))
@@ -49,6 +61,9 @@ export function addWhatIf(program: Command, done: (code: ExitCode) => void): voi
       'exit with 10 if that happens at that level or below, such as lost:two',
       failOn,
     )
+    .option('--kinds <kind,…>', 'try only incidents of these kinds, such as rack-outage,rolling-restart', kindsIn)
+    .option('--without <kind,…>', 'try no incident of these kinds, such as partial-cut', kindsIn)
+    .option('--incident <id>', 'try only this incident, such as kill:leader; the report lists the ids')
     .option('--no-remedy', 'do not look for better settings, which takes as long as the search')
     .option('--jobs <n>', 'number of parallel runs (default: one for each core, at most 4)', count('jobs'))
     .addOption(jsonOption())
@@ -59,6 +74,16 @@ export function addWhatIf(program: Command, done: (code: ExitCode) => void): voi
       const { whatIfCommand } = await import('./what-if.ts')
       done(await whatIfCommand(flags))
     })
+}
+
+function racksIn(text: string): readonly string[] {
+  const racks = text.split(',').map((rack) => rack.trim())
+  if (racks.includes('')) throw new InvalidArgumentError('It takes one name for each machine, such as a,b,c.')
+  return racks
+}
+
+function kindsIn(text: string, earlier: readonly IncidentKind[] = []): readonly IncidentKind[] {
+  return [...earlier, ...words(text).map((word) => among(incidentKinds, word, 'kinds'))]
 }
 
 function failOn(text: string, earlier: FailOn = {}): FailOn {

@@ -55,14 +55,25 @@ export const whatIfShape = object({
   }),
   placement: mapOf(listOf(integer(1, NODE_ID_MAX), NODE_ID_MAX), text),
   bursts: listOf(
-    oneKindOf('kind', { backlog: { ...burst, workMs: long, partition: optional(integer(0, CONSUMERS.length - 1)) }, stream: { ...burst, everyMs: milliseconds } }),
+    oneKindOf('kind', {
+      backlog: { ...burst, workMs: long, partition: optional(integer(0, CONSUMERS.length - 1)) },
+      stream: { ...burst, everyMs: milliseconds },
+    }),
     BURSTS_MAX,
   ),
   endMs: long,
   outageFromMs: optional(milliseconds),
   patienceMs: long,
   question: optional(oneOf(...questions)),
-  origin: optional(object({ setup: checkedElsewhere, level: text, incident: anyText, isProlonged: trueOrFalse })),
+  origin: optional(
+    object({
+      setup: checkedElsewhere,
+      id: optional(anyText),
+      level: text,
+      incident: anyText,
+      isProlonged: trueOrFalse,
+    }),
+  ),
 })
 
 /** Returns the first conflict between the parts of a plan that are each valid. */

@@ -50,6 +50,8 @@ export interface PlannedWhatIf {
   /** What the plan was made from, so that the lab can make it again with other settings. The run does not depend on it. */
   readonly origin?: {
     readonly setup: object
+    /** The id of the incident. A plan may lack it. */
+    readonly id?: string
     readonly level: string
     readonly incident: string
     readonly isProlonged: boolean
@@ -58,7 +60,13 @@ export interface PlannedWhatIf {
 
 /** A backlog arrives at once in one partition, by default the first. Other bursts have a record for each partition every `everyMs`. */
 export type Burst =
-  | { readonly kind: 'backlog'; readonly atMs: number; readonly count: number; readonly workMs: number; readonly partition?: number }
+  | {
+      readonly kind: 'backlog'
+      readonly atMs: number
+      readonly count: number
+      readonly workMs: number
+      readonly partition?: number
+    }
   | { readonly kind: 'stream'; readonly atMs: number; readonly count: number; readonly everyMs: number }
 
 export interface PlannedProducer {

@@ -20,9 +20,11 @@ export interface FindingPlaces {
   replayCommand(question: Question): string
   /** The page that plays it in the lab. Undefined if the lab is not built. */
   readonly page: ((question: Question) => string) | undefined
+  /** The page that plays any incident, which the fragment of its address names. Undefined if the lab is not built. */
+  readonly incidentPage?: string | undefined
 }
 
-export function resultText(result: WhatIfResult, { replayCommand, page }: FindingPlaces): string {
+export function resultText(result: WhatIfResult, { replayCommand, page, incidentPage }: FindingPlaces): string {
   const indented = ([first, ...rest]: readonly string[]) => [first!, ...rest.map((line) => `  ${line}`)]
   const stories = questions.flatMap((question) => {
     const { finding } = result.answers[question]
@@ -36,6 +38,10 @@ export function resultText(result: WhatIfResult, { replayCommand, page }: Findin
       ]),
     ]
   })
+  const { run } = result
+  const watch = incidentPage === undefined ? [] : [`Watch it, and try other settings: ${incidentPage}`]
+  if (result.scope.incident !== undefined && stories.length === 0)
+    stories.push(indented([`${run.id}: ${run.incident}`, ...storyLines(run), ...watch]))
   const rows = answerRows(result).map(({ subject, answer, incident }) => [subject, answer, incident])
   const table = columnsText(['question', 'answer', 'mildest incident'], rows).trimEnd().split('\n')
   // The answers come last, where a terminal leaves them in view.

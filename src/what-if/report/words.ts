@@ -5,6 +5,7 @@ import { type Question, questions } from '../../sim/plan/what-if.ts'
 import { isBetter, type Level, levels } from '../levels.ts'
 import { partWords } from '../options.ts'
 import type { Change, Finding, Remedy, WhatIfResult } from '../result.ts'
+import { incidentKinds, includesKind, type Scope } from '../scope.ts'
 
 export const subjects: Readonly<Record<Question, string>> = {
   lost: 'records lost',
@@ -33,7 +34,8 @@ export function setupLine({ setup }: WhatIfResult): string {
   const controllers = setup.combined
     ? `${setup.controllers} with a controller`
     : counted(setup.controllers, 'separate controller')
-  const racks = setup.racks === null ? '' : `, ${counted(setup.racks, 'rack')}`
+  const ofControllers = setup.controllerRacks === null ? '' : ` (controllers in ${setup.controllerRacks.join(', ')})`
+  const racks = setup.racks === null ? '' : `, ${counted(setup.racks, 'rack')}${ofControllers}`
   const topic = `${counted(setup.partitions, 'partition')} with ${counted(setup.replicas, 'replica')}${setup.replicaRacks === null ? '' : ` in ${counted(setup.replicaRacks, 'rack')}`}`
   return `${counted(setup.brokers, 'broker')}, ${controllers}${racks}; ${topic}; ${setup.client} clients, ${duration(setup.workMs)} for each record`
 }
@@ -85,11 +87,17 @@ export function changeWords(changes: readonly Change[]): string {
 export function remedyLines({ answers }: WhatIfResult, remedy: Remedy): readonly string[] {
   const lineOf = (question: Question): string => {
     const before = answers[question].level
-    const { level, incident } = remedy.answers[question]
+    const { level, incident, prevented } = remedy.answers[question]
+    const more = prevented.length > 1 ? ` (and ${prevented.length - 1} more)` : ''
+    if (level === before)
+      return `fewer: ${subjects[question]}: no longer if ${prevented[0]!.incident}${more}, but still if ${incident}`
     const when = (each: Level | null): string => (each === null ? 'not found' : whens[each])
     return `${isBetter(level, before) ? 'better' : 'WORSE'}: ${subjects[question]}: ${when(level)}${incident === null ? '' : ` (${incident})`}, instead of ${when(before)}`
   }
-  const differing = questions.filter((question) => remedy.answers[question].level !== answers[question].level)
+  const differing = questions.filter((question) => {
+    const { level, prevented } = remedy.answers[question]
+    return level !== answers[question].level || prevented.length > 0
+  })
   const undecided = remedy.undecided === 0 ? '' : `, with ${counted(remedy.undecided, 'incident')} undecided`
   return [
     `Set ${changeWords(remedy.changes)}. That was searched again${undecided}:`,
@@ -100,12 +108,23 @@ export function remedyLines({ answers }: WhatIfResult, remedy: Remedy): readonly
   ]
 }
 
-/** What only the application can do. */
-export function adviceLines({ answers, setup }: WhatIfResult): readonly string[] {
+/** What only the application or the choice of incidents can do. */
+export function adviceLines({ answers, setup, tried, scope }: WhatIfResult): readonly string[] {
   const isRetried = (answers.storedTwice.level ?? answers.reordered.level) !== null
+  const byCutsAlone = questions.filter((question) => {
+    const mildest = tried.filter(({ level, harms }) => level === 'one' && harms.includes(question))
+    return answers[question].level === 'one' && mildest.every(({ kinds }) => kinds.includes('partial-cut'))
+  })
   return [
+    ...(byCutsAlone.length === 0 || (scope.kinds ?? scope.incident) !== undefined
+      ? []
+      : [
+          `Of the single failures, only a partial cut causes: ${byCutsAlone.map((each) => subjects[each]).join(', ')}. --without partial-cut leaves those out.`,
+        ]),
     ...(setup.client === 'kafkajs' && isRetried
-      ? ['No setting of kafkajs makes its retries safe: with idempotent=true it can lose acknowledged records.']
+      ? [
+          'No setting of kafkajs makes its retries safe: with idempotent=true it can lose acknowledged records. To keep the order, await each send.',
+        ]
       : []),
     ...(answers.handledTwice.level === null
       ? []
@@ -120,13 +139,22 @@ export function warningLines({
   tried,
   caveats,
   gaps,
-}: Pick<WhatIfResult, 'tried' | 'caveats' | 'gaps'>): readonly string[] {
+  scope,
+}: Pick<WhatIfResult, 'tried' | 'caveats' | 'gaps' | 'scope'>): readonly string[] {
   return [
+    ...restrictionLines(scope),
     ...new Set([...caveats, ...gaps.map(({ reason }) => reason)]),
     ...tried.flatMap(({ incident, undecided }) =>
       undecided === null ? [] : [`Undecided: ${incident}: ${undecided.reason}.`],
     ),
   ]
+}
+
+function restrictionLines(scope: Scope): readonly string[] {
+  if (scope.incident !== undefined) return [`Only the incident ${scope.incident} was tried, as asked.`]
+  const tried = incidentKinds.filter((kind) => includesKind(scope, kind))
+  if (scope.kinds !== undefined) return [`Only these kinds of incidents were tried, as asked: ${tried.join(', ')}.`]
+  return tried.length === incidentKinds.length ? [] : [`Left out, as asked: ${scope.without!.join(', ')}.`]
 }
 
 /** What was applied and tried, and what was not. */

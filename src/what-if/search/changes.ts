@@ -3,7 +3,7 @@
 import { REMEMBERED_BATCHES } from '../../protocol/record-batch.ts'
 import type { Question } from '../../sim/plan/what-if.ts'
 import { GRACE_MS } from '../../sim/programs/running-programs.ts'
-import type { ClientName, WhatIfSetup } from '../options.ts'
+import type { ClientName, Log, WhatIfSetup } from '../options.ts'
 import type { Change } from '../result.ts'
 import { STORING_OFFSETS } from '../settings/librdkafka.ts'
 import type { Setup } from '../setup.ts'
@@ -11,6 +11,8 @@ import type { Setup } from '../setup.ts'
 export interface Candidate {
   readonly helps: readonly Question[]
   readonly changes: readonly Change[]
+  /** Whether it is known to make another answer worse. It is then offered only if it raises a level. */
+  readonly hasPrice?: boolean
 }
 
 const OF_RECORDS = ['lost', 'skipped'] as const
@@ -21,10 +23,22 @@ const OF_GROUP = ['handledTwice', 'readsStop'] as const
 const REASSIGNMENT = 'A topic that exists gets more replicas only by a reassignment.'
 const CLUSTER_DEFAULT = "Change the cluster's dynamic default, because that overrides the brokers' files."
 
+const PLACED_BY: Readonly<Record<string, Log>> = {
+  replicas: 'topic',
+  'offsets.topic.replication.factor': 'offsets',
+  'transaction.state.log.replication.factor': 'transactions',
+}
+
 /** A new value comes last, because the last of several aliases counts. */
 export function changed(setup: WhatIfSetup, changes: readonly Change[]): WhatIfSetup {
   let result = setup
   for (const { part, name, value } of changes) {
+    const log = PLACED_BY[name]
+    // The racks of the old replicas say nothing about the new ones.
+    if (log !== undefined && result.replicasIn !== undefined) {
+      const { [log]: _, ...replicasIn } = result.replicasIn
+      result = { ...result, replicasIn }
+    }
     if (part === 'topic') result = { ...result, replicas: Number(value) }
     else {
       const { [name]: _, ...others } = result[part] ?? {}
@@ -51,7 +65,11 @@ function ofProducer({ shape: { client }, producer: { planned }, given }: Setup):
     ...when(planned.acks !== 'all', ['lost', ...OF_SENDS], set('acks=all', 'acks=-1')),
     // With idempotence, kafkajs can lose acknowledged records.
     ...when(!planned.idempotent && client !== 'kafkajs', OF_SENDS, ...withIdempotence),
-    ...when(client === 'kafkajs' && planned.idempotent && planned.transactionTimeoutMs === undefined, ['lost', 'writesStop'], set('idempotent=false')),
+    ...when(
+      client === 'kafkajs' && planned.idempotent && planned.transactionTimeoutMs === undefined,
+      ['lost', 'writesStop'],
+      set('idempotent=false'),
+    ),
   ]
 }
 
@@ -70,7 +88,10 @@ function ofCluster({ shape, cluster, replicas: { offsets, transactions } }: Setu
       ...setterOf('topic', client)(`replicas=${copies}`),
       needs: REASSIGNMENT,
     }),
-    ...when(minInSync < 2 && copies > 1, OF_RECORDS, ofTopic('min.insync.replicas=2')),
+    ...when(minInSync < 2 && copies > 1, OF_RECORDS, ofTopic('min.insync.replicas=2')).map((each) => ({
+      ...each,
+      hasPrice: replicas < 3,
+    })),
     ...when(needsAll(minInSync, replicas), OF_PROGRESS, ofTopic(`min.insync.replicas=${replicas - 1}`)),
     ...when(needsAll(offsetsMinInSync, offsets.length), OF_GROUP, {
       ...ofBrokers(`min.insync.replicas=${offsets.length - 1}`),

@@ -4,14 +4,24 @@ import { type Api, apis } from '../../protocol/apis.ts'
 import type { Fault, Strike, Trigger } from '../../sim/plan/plan.ts'
 import { type Burst, PRODUCER } from '../../sim/plan/what-if.ts'
 import type { RunEntry } from '../../sim/run/verdict.ts'
+import type { IncidentKind } from '../scope.ts'
 import type { Setup } from '../setup.ts'
 import { type Disruption, type Incident, START_MS, TOPIC } from './plan-of.ts'
+import type { RackRole, Role } from './roles.ts'
 
-/** A machine of the cluster, and the name of its role. */
-export interface Role {
-  readonly node: number
-  readonly name: string
-  readonly isCoordinator: boolean
+/** One of the search's own disruptions. */
+export interface Named extends Disruption {
+  readonly kind: IncidentKind
+  /** Its kind, and what tells it from the others of that kind, such as `kill:leader`. */
+  readonly id: string
+}
+
+/** Disruptions, each with the time for which it lasts unless it is brief. */
+export type Lasting = readonly (readonly [disruption: Named, forMs: number])[]
+
+export interface Backlog {
+  readonly count: number
+  readonly workMs: number
 }
 
 /** A process that is back after this time has not been missed by the controller or by its group. */
@@ -29,62 +39,84 @@ const inWork = (atMs: number): Burst => ({ kind: 'backlog', atMs: atMs - 2 * LEA
 
 /** A disruption whose faults fire at its beginning, while requests are in flight. */
 export function ofCluster(
+  kind: IncidentKind,
+  variant: string,
   words: string,
   faults: (forMs: number) => readonly Omit<Fault, 'id' | 'trigger'>[],
-): Disruption {
+): Named {
   return {
+    kind,
+    id: `${kind}:${variant}`,
     words,
     faults: (atMs, forMs) => faults(forMs).map((fault) => ({ trigger: at(atMs), ...fault })),
     bursts: stream,
   }
 }
 
-const ofNode = (does: string, strike: (forMs: number) => Strike) => {
-  return ({ node, name, isCoordinator }: Role): Disruption => ({
-    ...ofCluster(`${name} ${does}`, (forMs) => [{ node, strike: strike(forMs) }]),
+const ofNode = (kind: IncidentKind, does: string, strike: (forMs: number) => Strike) => {
+  return ({ node, id, name, isCoordinator }: Role): Named => ({
+    ...ofCluster(kind, id, `${name} ${does}`, (forMs) => [{ node, strike: strike(forMs) }]),
     ...(isCoordinator && { bursts: (atMs) => [...stream(atMs), inWork(atMs)] }),
   })
 }
 
-export const cleanRestart = ofNode('is restarted cleanly', (downMs) => ({ kind: 'clean-restart', downMs }))
-export const processKill = ofNode('is killed', (downMs) => ({ kind: 'process-kill', downMs }))
-export const powerLoss = ofNode('loses its power', (downMs) => ({ kind: 'power-loss', downMs }))
-export const pause = ofNode('is paused', (forMs) => ({ kind: 'pause', forMs }))
-export const networkPartition = ofNode('loses its network', (forMs) => ({
-  kind: 'partition',
-  direction: 'both',
-  forMs,
+const isolation = (forMs: number): Strike => ({ kind: 'partition', direction: 'both', forMs })
+
+export const cleanRestart = ofNode('rolling-restart', 'is restarted cleanly', (downMs) => ({
+  kind: 'clean-restart',
+  downMs,
 }))
-export const cutOff = ofNode('is cut off from the other nodes, but not from the clients', (forMs) => ({
+export const processKill = ofNode('kill', 'is killed', (downMs) => ({ kind: 'process-kill', downMs }))
+export const powerLoss = ofNode('power-loss', 'loses its power', (downMs) => ({ kind: 'power-loss', downMs }))
+export const pause = ofNode('pause', 'is paused', (forMs) => ({ kind: 'pause', forMs }))
+export const networkPartition = ofNode('network-loss', 'loses its network', isolation)
+export const cutOff = ofNode('partial-cut', 'is cut off from the other nodes, but not from the clients', (forMs) => ({
   kind: 'cut-off',
   forMs,
 }))
-export const wipedDisk = ofNode('loses its disk', (downMs) => ({ kind: 'wiped-disk', downMs }))
+export const wipedDisk = ofNode('lost-disk', 'loses its disk', (downMs) => ({ kind: 'wiped-disk', downMs }))
 
-export function brief(disruption: Disruption): Disruption {
-  return { ...disruption, words: `${disruption.words} and is back at once`, briefMs: BRIEF_MS }
+export function rackDown({ id, name, nodes }: RackRole): Named {
+  return ofCluster('rack-outage', `${id}:power`, `${name} loses its power`, (downMs) => [
+    { strike: { kind: 'power-outage', nodes, downMs } },
+  ])
+}
+
+export function rackCut({ id, name, nodes }: RackRole): Named {
+  return ofCluster('rack-outage', `${id}:network`, `${name} loses its network`, (forMs) =>
+    nodes.map((node) => ({ node, strike: isolation(forMs) })),
+  )
+}
+
+export function brief(disruption: Named): Named {
+  const { id, words } = disruption
+  return { ...disruption, id: `${id}:brief`, words: `${words} and is back at once`, briefMs: BRIEF_MS }
 }
 
 /** The controllers still reach the broker, so it keeps its place and shrinks the ISR. The topic's leader comes first. */
-export function cutsFromFollowers({ replicas: { topic, offsets } }: Setup): readonly Disruption[] {
-  const cut = (name: string, nodes: readonly number[]): Disruption =>
-    ofCluster(`${name} cannot reach its followers`, (forMs) => [
-      { strike: { kind: 'blocked-port', a: nodes.slice(0, 1), b: nodes.slice(1), listener: 'broker', forMs } },
-    ])
-  return [
-    ...(topic.length > 1 ? [cut('the leader', topic)] : []),
-    ...(offsets.length > 1 ? [cut('the coordinator', offsets)] : []),
-  ]
+export function cutsFromFollowers({ replicas }: Setup) {
+  return (['topic', 'offsets'] as const)
+    .filter((log) => replicas[log].length > 1)
+    .map((log) => {
+      const role = log === 'topic' ? 'leader' : 'coordinator'
+      const ends = { a: replicas[log].slice(0, 1), b: replicas[log].slice(1) }
+      const cut = ofCluster('partial-cut', `${role}:followers`, `the ${role} cannot reach its followers`, (forMs) => [
+        { strike: { kind: 'blocked-port', listener: 'broker', forMs, ...ends } },
+      ])
+      return { log, cut }
+    })
 }
 
 /** The next replica becomes the preferred one, and is elected. A single replica moves to another broker. */
-export function leaderMove({ replicas: { topic }, simulated }: Setup): Disruption {
+export function leaderMove({ replicas: { topic }, simulated }: Setup): Named {
   const nodes = topic.length === 1 ? [2] : [...topic.slice(1), topic[0]!]
   const strikes = Array.from(
     { length: simulated.partitions },
     (_, partition): Strike => ({ kind: 'reassignment', topic: TOPIC, partition, nodes }),
   )
   return {
+    kind: 'leader-move',
+    id: 'leader-move',
     words: 'the leadership moves to another broker',
     faults: (atMs) => [
       ...strikes.map((strike) => ({ trigger: at(topic.length === 1 ? atMs : atMs - 1000), strike })),
@@ -96,9 +128,11 @@ export function leaderMove({ replicas: { topic }, simulated }: Setup): Disruptio
 }
 
 /** The next request or response of this API is lost with its connection. */
-export function lostMessage(words: string, on: 'request' | 'response', api: Api, withinMs = 0): Disruption {
+export function lostMessage(variant: string, words: string, on: 'request' | 'response', api: Api, withinMs = 0): Named {
   const client = api === apis.produce ? { client: PRODUCER } : {}
   return {
+    kind: 'lost-message',
+    id: `lost-message:${variant}`,
     words,
     faults: (waitMs) => [
       { waitMs, trigger: { on, api: api.key, nth: 1, ...client }, strike: { kind: 'lost-message' } },
@@ -108,18 +142,20 @@ export function lostMessage(words: string, on: 'request' | 'response', api: Api,
   }
 }
 
-/** It hits the consumer that works on a backlog: after a record and before its commit, or after a commit during a record. */
+/** It hits the consumer that works on a backlog, at a step of its work. Default: after a record and before its commit. */
 export function ofConsumer(
+  kind: IncidentKind,
+  variant: string,
   does: string,
   strike: (forMs: number) => Strike,
-  backlog: { readonly count: number; readonly workMs: number },
-  step: 'effect' | 'commit' = 'effect',
-): Disruption {
+  backlog: Backlog,
+  moment: Pick<Extract<Trigger, { on: 'step' }>, 'step' | 'when' | 'nth'> = { step: 'effect', when: 'after', nth: 1 },
+): Named {
   return {
+    kind,
+    id: `${kind}:${variant}`,
     words: `a consumer ${does}`,
-    faults: (waitMs, forMs) => [
-      { waitMs, trigger: { on: 'step', step, when: 'after', nth: 1 }, client: 'asker', strike: strike(forMs) },
-    ],
+    faults: (waitMs, forMs) => [{ waitMs, trigger: { on: 'step', ...moment }, client: 'asker', strike: strike(forMs) }],
     bursts: (atMs) => [{ kind: 'backlog', atMs, ...backlog }],
   }
 }

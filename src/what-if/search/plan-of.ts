@@ -5,6 +5,7 @@ import { planLimits } from '../../sim/checks/limits.ts'
 import { type Fault, PLAN_VERSION, type Plan, type PlannedNode } from '../../sim/plan/plan.ts'
 import { type Burst, CONSUMERS, PRODUCER, type Question, WHAT_IF } from '../../sim/plan/what-if.ts'
 import type { Level } from '../levels.ts'
+import type { IncidentKind } from '../scope.ts'
 import { UNLIMITED } from '../settings/client-model.ts'
 import type { Setup } from '../setup.ts'
 
@@ -20,9 +21,14 @@ export interface Disruption {
   bursts(atMs: number): readonly Burst[]
   /** How long it takes, if it ends by itself. Default: it lasts as long as the incident. */
   readonly briefMs?: number
+  /** It leaves a transaction open for up to this time, because the next producer has another id. */
+  readonly abandonedMs?: number
 }
 
 export interface Incident {
+  readonly id: string
+  /** One for each failure. */
+  readonly kinds: readonly IncidentKind[]
   readonly level: Level
   readonly words: string
   /** Each with the time from the beginning of the first. */
@@ -43,12 +49,12 @@ export const FIRST_TIMING_ID = 100
 /** After the healing, a client may still wait five minutes for its next refresh of metadata. */
 const PATIENCE_MS = 330_000
 
-/** A plan in which this harm is a violation, and which the lab can make again with other settings. */
-export function planAbout(question: Question, setup: Setup, incident: Incident): Plan {
+/** A plan in which this harm, if one is given, is a violation, and which the lab can make again with other settings. */
+export function planAbout(question: Question | undefined, setup: Setup, incident: Incident): Plan {
   const plan = planOf(setup, incident)
-  const { level, words, isProlonged = false } = incident
-  const origin = { setup: setup.given, level, incident: words, isProlonged }
-  return { story: words, ...plan, whatIf: { ...plan.whatIf!, question, origin } }
+  const { id, level, words, isProlonged = false } = incident
+  const origin = { setup: setup.given, id, level, incident: words, isProlonged }
+  return { story: words, ...plan, whatIf: { ...plan.whatIf!, ...(question && { question }), origin } }
 }
 
 export function planOf(setup: Setup, { parts, forMs, timing, metadataAgeMsMax = UNLIMITED }: Incident): Plan {
@@ -60,6 +66,7 @@ export function planOf(setup: Setup, { parts, forMs, timing, metadataAgeMsMax = 
   const faults = timed.flatMap(({ disruption, atMs }) => disruption.faults(atMs, disruption.briefMs ?? untilMs - atMs))
   const bursts = timed.flatMap(({ disruption, atMs }) => disruption.bursts(atMs))
   const backlogMs = bursts.reduce((sum, each) => sum + (each.kind === 'backlog' ? each.count * each.workMs : 0), 0)
+  const abandonedMs = Math.max(0, ...parts.map(([disruption]) => disruption.abandonedMs ?? 0))
   const internal = (name: string, settings = {}) => ({
     name,
     partitions: 1,
@@ -100,7 +107,7 @@ export function planOf(setup: Setup, { parts, forMs, timing, metadataAgeMsMax = 
     ],
     whatIf: {
       ...(setup.shape.client === 'kafkajs' && { client: 'kafkajs' }),
-      producer: producer.planned,
+      producer: { ...producer.planned, ...(abandonedMs > 0 && { changesId: true }) },
       consumer: { ...consumer.planned, commitIntervalMs: Math.max(1, consumer.planned.commitIntervalMs) },
       placement: {
         [TOPIC]: replicas.topic,
@@ -113,17 +120,9 @@ export function planOf(setup: Setup, { parts, forMs, timing, metadataAgeMsMax = 
         ...timed.map(({ disruption, atMs }) => atMs + (disruption.briefMs ?? 0)),
       ),
       ...(lasts && { outageFromMs: lastMs }),
-      patienceMs: Math.min(planLimits.whatIfMs, PATIENCE_MS + 2 * setup.sessionMs + 2 * backlogMs),
+      patienceMs: Math.min(planLimits.whatIfMs, PATIENCE_MS + 2 * setup.sessionMs + 2 * backlogMs + abandonedMs),
     },
   }
-}
-
-/** The ids of the controllers. */
-export function controllersOf({ shape, simulated }: Setup): readonly number[] {
-  return Array.from(
-    { length: simulated.controllers },
-    (_, index) => index + 1 + (shape.combined ? 0 : simulated.brokers),
-  )
 }
 
 /**
@@ -132,7 +131,7 @@ export function controllersOf({ shape, simulated }: Setup): readonly number[] {
  */
 function nodesOf(setup: Setup, faults: readonly Omit<Fault, 'id'>[]): readonly PlannedNode[] {
   const { brokers } = setup.simulated
-  const own = controllersOf(setup)
+  const own = setup.controllers
   const victims = faults.flatMap(({ node, strike }): readonly unknown[] =>
     'nodes' in strike ? (strike.nodes ?? []) : [node],
   )

@@ -5,16 +5,20 @@
  * ask a broker that is cut off. So it is a stop only if it also lasts through many refreshes, and through a much longer incident.
  */
 
+import { printable } from '../../render/printable.ts'
 import type { Plan } from '../../sim/plan/plan.ts'
 import { isStop, type Question, questions, stops } from '../../sim/plan/what-if.ts'
 import type { Effects } from '../../sim/programs/what-if/effects.ts'
 import type { RunResult } from '../../sim/run/verdict.ts'
+import { didYouMean, similar } from '../../world/nearest-name.ts'
 import { isWithin, levels } from '../levels.ts'
 import { WhatIfError } from '../options.ts'
 import type { Tried } from '../result.ts'
+import { includesKind, type Scope } from '../scope.ts'
 import type { Setup } from '../setup.ts'
-import { healthyIncidents, incidentsAt, prolonged, withEagerClients } from './incidents.ts'
+import { incidentsAt, steadyLoad } from './incidents.ts'
 import { FIRST_TIMING_ID, type Incident, planOf } from './plan-of.ts'
+import { prolonged, withEagerClients } from './waits.ts'
 
 /** Runs a plan. `stage` is for the progress. */
 export type RunPlan = (plan: Plan, stage: string, record?: boolean) => Promise<RunResult>
@@ -23,30 +27,56 @@ export type RunPlan = (plan: Plan, stage: string, record?: boolean) => Promise<R
 export interface Trial extends Pick<Tried, 'harms' | 'undecided'> {
   readonly incident: Incident
   readonly effects: Effects | undefined
-  /** The longer form of the incident if that was run, and the harms that only it had. The effects are then its own. */
+  /** The longer form of the incident if a stall needed it, and the harms that only it has. */
   readonly prolonged?: { readonly incident: Incident; readonly harms: readonly Question[] }
 }
 
-/** Returns the trials from the mildest up. @throws {WhatIfError} if the clients do not even work without faults */
-export async function search(setup: Setup, run: RunPlan): Promise<readonly Trial[]> {
-  const trials: Trial[] = []
-  const isFound = (question: Question): boolean => firstWith(question, trials) !== undefined
+/** Returns the trials from the mildest up. @throws {WhatIfError} if the clients do not even work without faults, or the scope is wrong */
+export async function search(setup: Setup, run: RunPlan, scope: Scope = {}): Promise<readonly Trial[]> {
+  const steady = (await attempt(setup, steadyLoad, run))!
+  const incidents = within(scope, allIncidents(setup, steady), setup).filter((each) => each !== steadyLoad)
+  let trials: readonly Trial[] = [steady]
   for (const level of levels) {
-    if (questions.every(isFound)) break
-    const incidents =
-      level === 'healthy' ? healthyIncidents(setup) : incidentsAt(level, setup, controllerIn(trials[0]!))
-    const tried = await Promise.all(incidents.map((incident) => attempt(setup, incident, run)))
-    const happened = tried.filter((trial) => trial !== undefined)
-    trials.push(
-      ...(await withStops(
-        happened,
-        stops.filter((stop) => !isFound(stop)),
-        setup,
-        run,
-      )),
+    const isFound = (question: Question): boolean => firstWith(question, trials) !== undefined
+    // Each kind of single failure has an answer of its own.
+    if (level === 'two' && scope.incident === undefined && questions.every(isFound)) continue
+    const tried = await Promise.all(
+      incidents.filter((each) => each.level === level).map((each) => attempt(setup, each, run)),
     )
+    const happened = tried.filter((trial) => trial !== undefined)
+    const open = stops.filter((stop) => !isFound(stop))
+    trials = [...trials, ...(await withStops(happened, open, setup, run))]
   }
+  if (scope.incident !== undefined && trials.at(-1)!.incident.id !== scope.incident)
+    throw new WhatIfError(`with these settings, the incident ${scope.incident} has no occasion to happen`)
   return trials
+}
+
+/** The incidents of a setup, from the mildest up. @throws {WhatIfError} if the clients do not even work without faults */
+export async function incidentsOf(setup: Setup, run: RunPlan): Promise<readonly Incident[]> {
+  return allIncidents(setup, (await attempt(setup, steadyLoad, run))!)
+}
+
+function allIncidents(setup: Setup, { effects, undecided }: Trial): readonly Incident[] {
+  if (effects === undefined)
+    throw new WhatIfError(`this setup does not work even without an incident: ${undecided!.reason}`)
+  return [steadyLoad, ...levels.flatMap((level) => incidentsAt(level, setup, effects.controller))]
+}
+
+/** @throws {WhatIfError} if the scope names what the setup does not have, because nothing would then be found */
+function within(scope: Scope, all: readonly Incident[], { racks }: Setup): readonly Incident[] {
+  const { incident: asked, upTo = 'disaster' } = scope
+  if (racks.length === 0 && (scope.kinds?.includes('rack-outage') || asked?.startsWith('rack-outage')))
+    throw new WhatIfError('a rack-outage needs racks; give their number, or the rack of each broker')
+  const some = all.filter(
+    ({ level, kinds }) => isWithin(level, upTo) && kinds.every((kind) => includesKind(scope, kind)),
+  )
+  const ids = some.map(({ id }) => id)
+  if (asked === undefined) return some
+  if (ids.includes(asked)) return some.filter(({ id }) => id === asked)
+  const single = some.flatMap(({ id, kinds }) => (kinds.length === 1 ? id : []))
+  const hint = didYouMean(similar(asked, ids)) || `; those with one cause are ${single.join(', ')}`
+  throw new WhatIfError(printable(`this setup has no incident ${asked}${hint}`))
 }
 
 /** Returns undefined if a part of the incident had no occasion, such as the kill of a consumer that gets no records. */
@@ -67,45 +97,43 @@ export function firstWith(question: Question, trials: readonly Trial[]): Trial |
   return trials.find(({ harms }) => harms.includes(question))
 }
 
-/** The incidents of this setup that correspond to those of another, as far as it has them. They are all of one level. */
-export async function sameIncidents(
-  setup: Setup,
-  others: readonly Pick<Incident, 'level' | 'words'>[],
-  run: RunPlan,
-): Promise<readonly Incident[]> {
-  // The further roles of a machine and the size of a backlog depend on the setup.
-  const keyOf = (words: string): string => words.replace(/ \(also .*?\)| of [\d\s,]+ records?/g, '')
-  const keys = others.map(({ words }) => keyOf(words))
-  const { level } = others[0]!
-  const healthy = healthyIncidents(setup)
-  const all =
-    level === 'healthy' ? healthy : incidentsAt(level, setup, controllerIn((await attempt(setup, healthy[0]!, run))!))
-  return keys.flatMap((key) => all.find(({ words }) => keyOf(words) === key) ?? [])
-}
-
-/** The active controller in the run without an incident. @throws {WhatIfError} if the clients did not work in it */
-function controllerIn({ effects, undecided }: Trial): number {
-  if (effects !== undefined) return effects.controller
-  throw new WhatIfError(`this setup does not work even without an incident: ${undecided!.reason}`)
-}
-
-/** Prolongs the incidents that stall, until each of the `open` questions has a stop. */
+/**
+ * Prolongs the incidents that stall, until each of the `open` questions has a stop. The other stalls after a single failure are
+ * decided too, because the length of an incident must not pass for a pause.
+ */
 async function withStops(
   trials: readonly Trial[],
   open: readonly Question[],
   setup: Setup,
   run: RunPlan,
 ): Promise<readonly Trial[]> {
-  const decided = [...trials]
-  for (const [at, trial] of trials.entries()) {
-    const stalled = open.filter((stop) => trial.effects?.suspected.includes(stop) && !firstWith(stop, decided))
-    if (stalled.length > 0) decided[at] = await prolong(trial, stalled, setup, run)
+  const stallsOf = ({ effects, harms }: Trial) => effects?.suspected.filter((stop) => !harms.includes(stop)) ?? []
+  const isSingle = ({ incident }: Trial): boolean => incident.level !== 'two'
+  const decided = new Map<Trial, Trial>()
+  for (const trial of trials) {
+    const soFar = trials.map((each) => decided.get(each) ?? each)
+    const first = stallsOf(trial).filter(
+      (stop) => open.includes(stop) && !firstWith(stop, soFar.slice(0, trials.indexOf(trial))),
+    )
+    if (first.length > 0)
+      decided.set(trial, await prolong(trial, isSingle(trial) ? stallsOf(trial) : first, setup, run))
   }
-  return decided
+  const needsMore = (trial: Trial): boolean => isSingle(trial) && stallsOf(trial).length > 0
+  return await Promise.all(
+    trials.map(
+      (trial) => decided.get(trial) ?? (needsMore(trial) ? prolong(trial, stallsOf(trial), setup, run, true) : trial),
+    ),
+  )
 }
 
-/** Decides whether these stalls of a trial are stops. */
-export async function prolong(trial: Trial, stalled: readonly Question[], setup: Setup, run: RunPlan): Promise<Trial> {
+/** Decides whether these stalls of a trial are stops. If `isQuick`, it is enough that they last through many refreshes. */
+export async function prolong(
+  trial: Trial,
+  stalled: readonly Question[],
+  setup: Setup,
+  run: RunPlan,
+  isQuick = false,
+): Promise<Trial> {
   const undecided = {
     questions: stalled,
     reason: 'progress stalled, and a longer form of the incident could not be run',
@@ -118,6 +146,8 @@ export async function prolong(trial: Trial, stalled: readonly Question[], setup:
     isWithin(trial.incident.level, 'one') && stalled.some((stop) => trial.effects!.harms[stop] !== undefined)
   if (stalled.every(isRefuted) && !isMeasured) return trial
   const incident = prolonged(trial.incident, setup)
+  if (isQuick && !stalled.some(isRefuted))
+    return { ...trial, harms: [...trial.harms, ...stalled], prolonged: { incident, harms: stalled } }
   const effects = (await attempt(setup, incident, run))?.effects
   if (effects === undefined) return { ...trial, undecided }
   const confirmed = questions.filter((question) => effects.harms[question] !== undefined && !isRefuted(question))

@@ -1,7 +1,9 @@
 /** Selects the few lines of a timeline that explain a harm. */
 
+import { OFFSETS_TOPIC } from '../../protocol/constants.ts'
+import type { Plan } from '../../sim/plan/plan.ts'
 import { CONSUMERS, isStop, type Question } from '../../sim/plan/what-if.ts'
-import type { Harm } from '../../sim/programs/what-if/effects.ts'
+import type { Effects } from '../../sim/programs/what-if/effects.ts'
 import { COMMITTED, HANDLED, HANDLES, RETRIES } from '../../sim/programs/what-if/ledger.ts'
 import type { RunEntry } from '../../sim/run/verdict.ts'
 import { isOfTiming } from './disruptions.ts'
@@ -15,8 +17,10 @@ const LEAD_US = 100_000
 
 const isByConsumer = ({ who }: RunEntry): boolean => CONSUMERS.some((name) => name === who)
 
-/** Without a harm, the story shows how the first partition got through the incident. */
-export function storyOfHarm(question: Question, harm: Harm | undefined, all: readonly RunEntry[]): readonly RunEntry[] {
+/** The story of the plan's question. Without that harm, it shows how the first partition and its consumer got through the incident. */
+export function storyOfHarm(plan: Plan, effects: Effects | undefined, all: readonly RunEntry[]): readonly RunEntry[] {
+  const { question = 'readsStop' } = plan.whatIf!
+  const harm = effects?.harms[question]
   const { partition = 0, records = [], untilUs = Infinity } = harm ?? {}
   const timeline = all.filter((entry) => entry.who !== 'verdict' && !isOfTiming(entry))
   const faults = timeline.filter(({ fault }) => fault !== undefined)
@@ -40,7 +44,24 @@ export function storyOfHarm(question: Question, harm: Harm | undefined, all: rea
   const others =
     last < 0 ? distinct.slice(0, OTHERS_MAX) : [...distinct.slice(0, Math.min(last, OTHERS_MAX - 1)), distinct[last]!]
   const shown = new Set([...faults, ...ofRecord.slice(0, OF_RECORD_MAX), ...others])
-  return timeline.filter((entry) => shown.has(entry))
+  return timeline
+    .filter((entry) => shown.has(entry))
+    .map((entry) => (entry.fault === undefined ? entry : { ...entry, what: withRoles(entry.what, plan) }))
+}
+
+/** Adds to each node in the line of a fault the roles that it had at the start. */
+function withRoles(line: string, { nodes, whatIf }: Plan): string {
+  const { [TOPIC]: topic = [], [OFFSETS_TOPIC]: offsets = [] } = whatIf!.placement
+  const named = (digit: string): string => {
+    const node = Number(digit)
+    const roles = [
+      topic.includes(node) && (node === topic[0] ? 'leader' : 'follower'),
+      node === offsets[0] && 'coordinator',
+      nodes.some(({ id, roles: own }) => id === node && own.includes('controller')) && 'controller',
+    ].filter((role) => role !== false)
+    return `${node} (${roles.join(' and ') || 'broker'})`
+  }
+  return line.replace(/\bnodes?[ -]\d(, \d)*\b/g, (list) => list.replace(/\d/g, named))
 }
 
 function isOfConsumers(question: Question): boolean {

@@ -40,7 +40,7 @@ export function settleUses(given: Readonly<Record<Part, Given>>, modelled: Model
   ]
   for (const [isUnused, part, pattern] of unused)
     if (isUnused) given[part].ignore(...given[part].applied.filter(anyOf(pattern).has))
-  if (options.racks !== undefined) given.settings.ignore('broker.rack')
+  if ((options.racks ?? options.brokerRacks) !== undefined) given.settings.ignore('broker.rack')
   leaveOutCleanup(given, modelled)
 }
 

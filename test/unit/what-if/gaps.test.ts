@@ -41,6 +41,7 @@ test.for<[string, WhatIfSetup]>([
     'one file for both clients',
     { producer: { acks: 1, 'max.poll.records': 9 }, consumer: { acks: 1, 'max.poll.records': 9 } },
   ],
+  ['kafkajs with idempotence', { client: 'kafkajs', producer: { idempotent: true }, consumer: { autoCommit: false } }],
   ['an unknown setting that is emptied', { producer: { 'vendor.key': '' } }],
   ['a rack with the number of racks', { settings: { 'broker.rack': 'a' }, racks: 3 }],
   ["the controllers' minimum beside a broker's file", { settings: ofBroker, onAllNodes: ['min.insync.replicas'] }],
@@ -83,10 +84,7 @@ test.for<[WhatIfSetup, readonly string[]]>([
   [{ settings: ofBroker, topicSettings: { 'min.insync.replicas': 2 } }, GROUP],
   [{ settings: { 'process.roles': 'controller', 'log.flush.interval.messages': 1 } }, questions],
   [{ brokers: 2 }, GROUP],
-  [{ client: 'kafkajs', producer: { idempotent: true } }, questions],
-  [{ client: 'kafkajs', producer: { transactionalId: 'a' } }, questions],
-  [{ client: 'kafkajs', consumer: { autoCommit: false } }, ['handledTwice']],
-  [{ client: 'librdkafka', workMs: 45_000 }, ['skipped']],
+  [{ workMs: 600_000, consumer: { 'max.poll.records': 4, 'max.poll.interval.ms': 3_600_000 } }, ['readsStop']],
 ])('%j leaves %j open', ([options, open]) => {
   expect(openIn(options)).toEqual(open)
 })
@@ -155,7 +153,7 @@ test('no change that is offered opens a question', () => {
 
 test('the remedy for a skipped record names the code that it needs', () => {
   const changes = candidatesFor(setupOf({ client: 'librdkafka' })).flatMap((candidate) => candidate.changes)
-  const answers = Object.fromEntries(questions.map((each) => [each, { level: null }]))
+  const answers = Object.fromEntries(questions.map((each) => [each, { level: null, prevented: [] }]))
   const lines = remedyLines({ answers } as WhatIfResult, { changes, answers, undecided: 0 } as unknown as Remedy)
   expect(lines).toContainEqual(
     expect.stringMatching(/^NEEDED for enable.auto.offset.store=false: .* stores each offset/),

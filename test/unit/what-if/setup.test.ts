@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest'
 import { checkOptions, WhatIfError } from '../../../src/what-if/options.ts'
-import { racksIn } from '../../../src/what-if/search/incidents.ts'
 import { anyOf } from '../../../src/what-if/settings/names.ts'
 import { setupOf } from '../../../src/what-if/setup.ts'
 
@@ -89,14 +88,6 @@ test('a large cluster is reduced to the brokers that have a role', () => {
     controllers: 3,
     partitions: 2,
   })
-})
-
-test('the replicas fill their racks in turn', () => {
-  expect(racksIn(setupOf({ racks: 2, replicas: 3 }))).toEqual([
-    [1, 3, 4, 6],
-    [2, 5],
-  ])
-  expect(racksIn(setupOf({ racks: 3, replicas: 3, replicaRacks: 1 }))[0]).toEqual([1, 2, 3, 4])
 })
 
 test('a pattern of names has alternatives, optional parts and wildcards', () => {

@@ -7,8 +7,8 @@ import { apis } from '../../../src/protocol/apis.ts'
 import type { Chooser } from '../../../src/sim/draws/chooser.ts'
 import type { Fault, Strike } from '../../../src/sim/plan/plan.ts'
 import { type Burst, CONSUMERS, PRODUCER } from '../../../src/sim/plan/what-if.ts'
-import { racksIn, waitsOf } from '../../../src/what-if/search/incidents.ts'
-import { controllersOf, type Disruption, type Incident, TOPIC } from '../../../src/what-if/search/plan-of.ts'
+import { type Disruption, type Incident, TOPIC } from '../../../src/what-if/search/plan-of.ts'
+import { waitsOf } from '../../../src/what-if/search/waits.ts'
 import type { Setup } from '../../../src/what-if/setup.ts'
 
 type Blow = Omit<Fault, 'id' | 'trigger'>
@@ -43,6 +43,8 @@ export function drawnIncident(choose: Chooser, setup: Setup): Incident {
   })
   const words = parts.map(([disruption]) => disruption.words).join('; ')
   return {
+    id: 'drawn',
+    kinds: [],
     level,
     words,
     parts: parts.toSorted((a, b) => a[1] - b[1]),
@@ -98,7 +100,7 @@ function failure(choose: Chooser, setup: Setup): Faults {
       strike: { kind: 'lost-message' },
     },
   ]
-  const racks = racksIn(setup)
+  const racks = setup.racks.map((rack) => rack.nodes)
   return choose.pick('kind', [
     ...times(5, ofBroker),
     timed((ms) => [{ node: choose.pick('node', nodes), strike: choose.pick('strike', ofNodes(ms)) }]),
@@ -132,7 +134,7 @@ function timed(blows: (forMs: number) => readonly Blow[]): Faults {
 
 function machinesOf(setup: Setup) {
   const brokers = Array.from({ length: setup.simulated.brokers }, (_, at) => at + 1)
-  return { brokers, nodes: [...new Set([...brokers, ...controllersOf(setup)])] }
+  return { brokers, nodes: [...new Set([...brokers, ...setup.controllers])] }
 }
 
 function times<const T>(count: number, value: T): readonly T[] {

@@ -71,7 +71,15 @@ const shared = [
 const producers: Readonly<Record<ClientName, readonly WhatIfSettings[]>> = {
   java: shared,
   librdkafka: shared,
-  kafkajs: [{}, { acks: 0 }, { acks: 1 }, { idempotent: true }, { idempotent: true, 'retry.retries': 10 }, { maxInFlightRequests: 1 }, { transactionalId: 'shop' }],
+  kafkajs: [
+    {},
+    { acks: 0 },
+    { acks: 1 },
+    { idempotent: true },
+    { idempotent: true, 'retry.retries': 10 },
+    { maxInFlightRequests: 1 },
+    { transactionalId: 'shop' },
+  ],
 }
 
 const ofGroups = [

@@ -63,7 +63,8 @@ function consumer(machine: Machine, plan: Plan): KafkajsConsumer {
         const { promise: stopped, resolve } = Promise.withResolvers<void>()
         own.on(own.events.GROUP_JOIN, ({ payload }) => listener.onJoin(payload.memberAssignment[topic] ?? []))
         own.on(own.events.COMMIT_OFFSETS, ({ payload }) => {
-          for (const { partition, offset } of payload.topics[0]!.partitions) listener.onCommit(partition, Number(offset))
+          for (const { partition, offset } of payload.topics[0]!.partitions)
+            listener.onCommit(partition, Number(offset))
         })
         own.on(own.events.CRASH, ({ payload }) => {
           listener.onCrash(payload.error.message, payload.restart)
@@ -85,7 +86,9 @@ function consumer(machine: Machine, plan: Plan): KafkajsConsumer {
 
 function open(machine: Machine, plan: Plan, part: 'producer' | 'consumer') {
   const given = Object.entries((plan.whatIf!.origin!.setup as WhatIfSetup)[part] ?? {})
-  const parsed = given.filter(([name]) => name !== 'transactionalId').map(([name, value]) => [name, JSON.parse(String(value))])
+  const parsed = given
+    .filter(([name]) => name !== 'transactionalId')
+    .map(([name, value]) => [name, JSON.parse(String(value))])
   const { requestTimeout, connectionTimeout, 'retry.retries': retries, ...options } = Object.fromEntries(parsed)
   const retry = retries === undefined ? {} : { retry: { retries } }
   // A stall is tried with frequent refreshes, whatever the user has set.

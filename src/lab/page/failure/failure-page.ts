@@ -305,8 +305,7 @@ function drawEpochs(place: HTMLElement, { steps }: Recording): void {
 
 /** The events that led to the violation. For the correct broker, its events up to the same time. */
 function storyOf({ timeline, plan, effects }: RecordedRun, violation: Violation | undefined): readonly RunEntry[] {
-  const question = plan.whatIf?.question
-  if (question !== undefined) return storyOfHarm(question, effects?.harms[question], timeline)
+  if (plan.whatIf !== undefined) return storyOfHarm(plan, effects, timeline)
   const about = violation ?? { kind: 'safety', invariant: '', message: '', atUs: Number.POSITIVE_INFINITY, event: 0 }
   const event = timeline.findLast(({ atUs }) => atUs <= about.atUs)?.event ?? 0
   return storyEntries({ timeline, violation: { ...about, event } })

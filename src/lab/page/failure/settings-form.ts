@@ -56,6 +56,7 @@ export class SettingsForm {
     elementOf('settings-status').textContent = warningLines({
       gaps: gapsOf(setup),
       tried: [],
+      scope: {},
       caveats: setup.caveats,
     }).join(' ')
   }

@@ -37,7 +37,9 @@ export class ConsumingApplication {
     const planned = context.plan.whatIf!.consumer
     const { protocol, sessionTimeoutMs, heartbeatIntervalMs, assignors, reset } = planned
     this.#machine = machine
-    this.#handler = new Handler(machine, context, ledger, () => this.#member.assignment.map(({ partition }) => partition))
+    this.#handler = new Handler(machine, context, ledger, () =>
+      this.#member.assignment.map(({ partition }) => partition),
+    )
     this.#planned = planned
     this.#ledger = ledger
     this.#committedUs = ledger.nowUs()

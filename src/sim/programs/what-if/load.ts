@@ -84,11 +84,14 @@ export class Load {
     )
   }
 
+  /** With an interval of 0, all records arise at once. */
   #repeat(afterMs: number, count: number, everyMs: number): void {
     this.#context.setTimer(afterMs * 1000, () => {
       if (this.#ledger.endedUs !== undefined) return
-      this.#offer(this.#ledger.reachedUs.map((_, partition) => this.#ledger.create(partition)))
-      if (count > 1) this.#repeat(everyMs, count - 1, everyMs)
+      const rounds = everyMs === 0 ? count : 1
+      for (let round = 0; round < rounds; round++)
+        this.#offer(this.#ledger.reachedUs.map((_, partition) => this.#ledger.create(partition)))
+      if (count > rounds) this.#repeat(everyMs, count - 1, everyMs)
     })
   }
 

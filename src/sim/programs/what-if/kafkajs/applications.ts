@@ -38,7 +38,8 @@ export async function produceWithKafkajs(kafkajs: Kafkajs, machine: Machine, { p
 async function send(machine: Machine, producer: KafkajsProducer, call: readonly Entry[], load: Load): Promise<void> {
   try {
     const offset = await producer.send(call[0]!.partition, valuesOf(call))
-    for (const [at, entry] of call.entries()) load.acknowledged(machine, entry, offset === undefined ? offset : offset + at)
+    for (const [at, entry] of call.entries())
+      load.acknowledged(machine, entry, offset === undefined ? offset : offset + at)
   } catch (error) {
     for (const entry of call) load.failed(machine, entry, failureIn(error).message)
   }
@@ -62,10 +63,15 @@ async function transact(machine: Machine, producer: KafkajsProducer, load: Load)
   }
 }
 
-/** Each record has a call of its own, except those of a backlog. */
+/** Each record has a call of its own, except those of a backlog. The calls for one partition follow each other. */
 function callsOf(entries: readonly Entry[]): readonly (readonly Entry[])[] {
   const keyOf = ({ id, workMs, partition }: Entry) => (workMs === undefined ? id : `backlog of ${partition}`)
-  return [...Map.groupBy(entries, keyOf).values()]
+  return [
+    ...Map.groupBy(
+      entries.toSorted((a, b) => a.partition - b.partition),
+      keyOf,
+    ).values(),
+  ]
 }
 
 function valuesOf(call: readonly Entry[]): readonly string[] {
@@ -82,7 +88,8 @@ export async function consumeWithKafkajs(kafkajs: Kafkajs, machine: Machine, con
   const running = consumer.run({
     async eachMessage(record) {
       await handler.handle(record)
-      if (plan.whatIf!.consumer.commits === 'after-poll') await consumer.commitOffsets(record.partition, record.offset + 1)
+      if (plan.whatIf!.consumer.commits === 'after-poll')
+        await consumer.commitOffsets(record.partition, record.offset + 1)
     },
     onJoin(partitions) {
       assigned = partitions
@@ -91,7 +98,9 @@ export async function consumeWithKafkajs(kafkajs: Kafkajs, machine: Machine, con
     },
     onCommit: (partition, offset) => machine.log(`${COMMITTED} offset ${offset} of ${nameOf(partition)}`),
     onCrash: (cause, restarts) =>
-      machine.log(`crashes while it has ${assigned.map(nameOf).join(' and ') || 'no partition'}, and ${restarts ? 'starts again' : 'exits'}: ${cause}`),
+      machine.log(
+        `crashes while it has ${assigned.map(nameOf).join(' and ') || 'no partition'}, and ${restarts ? 'starts again' : 'exits'}: ${cause}`,
+      ),
   })
   let isStopping = false
   const stopped = machine.serve().then(() => {

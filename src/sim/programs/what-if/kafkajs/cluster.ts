@@ -171,6 +171,9 @@ export class Cluster {
 
   #shuffledNodes(): readonly number[] {
     const left = [...this.nodes]
-    return Array.from({ length: left.length }, () => left.splice(drawBelow(this.#machine.world.random, left.length), 1)[0]!)
+    return Array.from(
+      { length: left.length },
+      () => left.splice(drawBelow(this.#machine.world.random, left.length), 1)[0]!,
+    )
   }
 }

@@ -103,7 +103,8 @@ export class ModelledConsumer implements KafkajsConsumer {
       else if (!failure.isRebalance) throw failure
       await this.#member.join()
     }
-    while (this.#isRunning) await this.#cluster.retry(attempt, (failure) => (failure.is('NO_BROKER') ? 'stop' : failure))
+    while (this.#isRunning)
+      await this.#cluster.retry(attempt, (failure) => (failure.is('NO_BROKER') ? 'stop' : failure))
   }
 
   async #fetchFromAll(): Promise<Failure | undefined> {
@@ -115,7 +116,13 @@ export class ModelledConsumer implements KafkajsConsumer {
         loops.end ??= cause
         loops.isRunning = false
       }
-      await Promise.all(loops.nodes.map((node) => this.#fetchFrom(node, loops).catch(failureIn).then((cause) => cause && end(cause))))
+      await Promise.all(
+        loops.nodes.map((node) =>
+          this.#fetchFrom(node, loops)
+            .catch(failureIn)
+            .then((cause) => cause && end(cause)),
+        ),
+      )
       if (loops.end instanceof Failure) return loops.end
     }
     return undefined

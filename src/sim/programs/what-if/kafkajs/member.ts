@@ -18,7 +18,8 @@ import type { KafkajsListener, KafkajsRecord } from './kafkajs.ts'
 const REBALANCE_TIMEOUT_MS = 60_000
 /** How much longer than that it waits for the response to a join. */
 const JOIN_MARGIN_MS = 5000
-const FETCH_WAIT_MS = 5000
+/** How long a broker holds a fetch, and how long a loop without partitions sleeps. */
+export const FETCH_WAIT_MS = 5000
 const PARTITION_BYTES_MAX = 1_048_576
 /** The timestamps of ListOffsets. It also commits them as offsets, to start again there. */
 const RESETS = { earliest: -2, latest: -1, error: -1 } as const
@@ -134,7 +135,8 @@ export class Member {
       const at = { topic, partition, offset: fetchOffset, lastEpoch: -1, readEpoch: -1 }
       const into = new PollBuffer(Infinity, Infinity)
       const { codecs } = this.#machine.world
-      if (bytes instanceof Uint8Array) new FetchedRecords(bytes, undefined, codecs, abortedTransactions ?? []).handOut(at, into)
+      if (bytes instanceof Uint8Array)
+        new FetchedRecords(bytes, undefined, codecs, abortedTransactions ?? []).handOut(at, into)
       return { partition, records: into.records, endOffset: at.offset > fetchOffset ? at.offset : undefined }
     })
   }

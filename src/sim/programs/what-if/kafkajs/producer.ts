@@ -1,5 +1,6 @@
 /**
- * The producer of kafkajs. Each call of `send` is a request with a retry loop of its own, so later calls overtake it.
+ * The producer of kafkajs. Each call of `send` is a request with a retry loop of its own, so later calls overtake it. Even
+ * without a failure, the last of several calls that begin together overtakes the one before it, at the lock of the topics' list.
  *
  * With a producer id, one request at a time goes to a broker. If it fails, its sequence numbers go to the next call, whether or not
  * the broker has stored it. The broker then takes that call for a repeat, and the retry for new records.
@@ -38,6 +39,8 @@ export class ModelledProducer implements KafkajsProducer {
   readonly #sequences = new Map<number, number>()
   /** The partitions of the open transaction. */
   readonly #added = new Set<number>()
+  /** The calls that have begun in this turn of the event loop. */
+  #beginning: (() => void)[] = []
   #identity = { producerId: NONE, producerEpoch: 0 }
 
   constructor(machine: Machine, plan: Plan, transactionalId: string | undefined) {
@@ -56,7 +59,8 @@ export class ModelledProducer implements KafkajsProducer {
     return this.#cluster.disconnect()
   }
 
-  send(partition: number, values: readonly string[]): Promise<number | undefined> {
+  async send(partition: number, values: readonly string[]): Promise<number | undefined> {
+    await this.#turn()
     const cluster = this.#cluster
     const attempt = async (): Promise<number | undefined> => {
       await cluster.refreshIfOld()
@@ -66,7 +70,7 @@ export class ModelledProducer implements KafkajsProducer {
       const lock = getOrInsert(this.#locks, node, () => new Lock(this.#machine, LOCK_TIMEOUT_MS))
       return await lock.during(() => this.#produceInSequence(broker, partition, values))
     }
-    return cluster.retry(attempt, (failure, retries) => {
+    return await cluster.retry(attempt, (failure, retries) => {
       if (retries === 0 && failure.isRetriable && this.#planned.retries > 0)
         this.#machine.log(`${RETRIES}: ${failure.message}`)
       return this.#recover(failure)
@@ -83,6 +87,15 @@ export class ModelledProducer implements KafkajsProducer {
     if (this.#added.size === 0) return
     const body = { transactionalId: this.#transactionalId!, committed: true, ...this.#identity }
     check((await (await this.#coordinator()).call(apis.endTxn, body)).errorCode)
+  }
+
+  #turn(): Promise<void> {
+    if (this.#beginning.length === 0)
+      void Promise.resolve().then(() => {
+        const calls = this.#beginning.splice(0)
+        for (const resume of [...calls.slice(0, -2), ...calls.slice(-2).toReversed()]) resume()
+      })
+    return new Promise((resolve) => this.#beginning.push(resolve))
   }
 
   async #recover(failure: Failure): Promise<Failure | 'stop'> {
