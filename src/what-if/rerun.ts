@@ -3,8 +3,9 @@
 import { printable } from '../render/printable.ts'
 import { canonicalPlan } from '../sim/plan/canonical.ts'
 import type { Plan } from '../sim/plan/plan.ts'
-import { isStop, type Question } from '../sim/plan/what-if.ts'
+import { isStop } from '../sim/plan/what-if.ts'
 import { checkOptions, WhatIfError, type WhatIfSetup } from './options.ts'
+import type { AskedIncident } from './report/incident-link.ts'
 import { FIRST_TIMING_ID, planAbout, planOf } from './search/plan-of.ts'
 import { incidentsOf, type RunPlan } from './search/search.ts'
 import { prolonged } from './search/waits.ts'
@@ -15,14 +16,6 @@ export function setupIn({ whatIf }: Plan): WhatIfSetup | undefined {
   const setup = whatIf?.origin?.setup
   if (setup !== undefined) checkOptions(setup)
   return setup
-}
-
-/** One of the incidents in a report. */
-export interface AskedIncident {
-  readonly id: string
-  /** The harm to show. Default: none. */
-  readonly question: Question | undefined
-  readonly isProlonged: boolean
 }
 
 /** @throws {WhatIfError} if the setup is invalid, or if the incident cannot happen in it */

@@ -2,6 +2,8 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
 import { expect, test } from 'vitest'
 import { startCluster } from '../../src/cluster/start-cluster.ts'
+import { askedIn } from '../../src/what-if/report/incident-link.ts'
+import type { WhatIfResult } from '../../src/what-if/result.ts'
 import { Page, whyNoChromium } from '../support/lab/chromium.ts'
 import { samsaInTests } from '../support/processes/samsa.ts'
 
@@ -44,13 +46,48 @@ test('a harm within --fail-on fails, and has a remedy, a plan and a page', { tim
     await page.until(`document.querySelector('#suggestions button') !== null`)
     expect(await page.read(`document.querySelector('#run').textContent`)).toContain(hash)
     expect(await page.read('document.title')).toMatch(/Stored twice: record \d+ is in the log at offsets/)
+    await page.read(`document.querySelector('[name=consumer]').value = 'max.poll.records=7'`)
     await page.click('#suggestions button')
     await page.until(`document.title === 'samsa: Stored twice: not in this run'`)
     expect(await page.read(`document.querySelector('[name=producer]').value`)).toBe('enable.idempotence=true')
+    expect(await page.read(`document.querySelector('[name=consumer]').value`)).toBe('max.poll.records=7')
+    await page.click('#settings-reset')
+    await page.until(`document.querySelector('#run').textContent.includes('${hash}')`)
+
+    await page.goTo(pathToFileURL(path('report/index.html')).href)
+    expect(await page.read('document.body.innerText')).toMatch(
+      /what-if --brokers 1 .*enable.idempotence\tfalse\tapplied/s,
+    )
+    const links = await page.read<string[]>(`[...document.querySelectorAll('td a')].map(({ href }) => href)`)
+    const { tried } = JSON.parse(read('result.json')) as WhatIfResult
+    for (const { id } of tried) expect(links.map((link) => askedIn(new URL(link).hash.slice(1))!.id)).toContain(id)
+    await page.goTo(links.find((link) => link.endsWith('#client-failure:kill,handledTwice'))!)
+    await page.until(`document.title.startsWith('samsa: Handled twice: record')`)
+    expect(await page.read(`document.querySelector('#logs').textContent`)).toMatch(/offset \d+/)
     expect(page.errors).toEqual([])
   } finally {
     await page.close()
   }
+})
+
+test('--incident tells the story of one incident, and its report shows no unread value', {
+  timeout: 600_000,
+}, async () => {
+  const secret = ['--producer=sasl.password=Zebra71x', '--set', 'ssl.keystore.location=Zebra71x']
+  const { code, stdout } = await run(
+    'what-if',
+    ...alone,
+    ...secret,
+    '--incident',
+    'deployment:consumer',
+    '--report',
+    'one',
+  )
+  expect(stdout).toMatch(/^deployment:consumer: a consumer is restarted cleanly\n.*Result: no harm/ms)
+  expect(stdout).toContain('Only the incident deployment:consumer was tried')
+  expect(read('one/index.html')).toContain('sasl.password=…')
+  expect(readdirSync(path('one')).filter((name) => read(`one/${name}`).includes('Zebra71x'))).toEqual([])
+  expect(code).toBe(0)
 })
 
 test('a running cluster passes a limit that its settings keep', { timeout: 600_000 }, async () => {

@@ -28,6 +28,7 @@ import { startDisplay } from '../search/progress.ts'
 import { type Publication, publish } from '../search/publish.ts'
 import { filesIn, merged, type SettingFlags, type SettingsByPart, settingsIn } from './given-settings.ts'
 import { type RunningSetup, readRunningSetup } from './running-cluster.ts'
+import { shownCommand } from './shown-command.ts'
 
 export interface WhatIfFlags extends SettingFlags, Omit<WhatIfOptions, Part | 'onProgress'>, Partial<BootstrapOptions> {
   readonly topic?: string
@@ -59,12 +60,16 @@ const OPTIONS = [
   'jobs',
 ] as const
 
+const INCIDENT_PAGE = 'incident.html'
 const findingPage = (question: Question): string => `${question}.html`
 
 export async function whatIfCommand(flags: WhatIfFlags): Promise<ExitCode> {
   const { json, junit, report, failOn = {} } = flags
   const typed = settingsIn(flags)
-  const reportParts = questions.flatMap((question) => [findingPlanFile(question), findingPage(question)])
+  const reportParts = [
+    INCIDENT_PAGE,
+    ...questions.flatMap((question) => [findingPlanFile(question), findingPage(question)]),
+  ]
   const outputs = prepareOutputs(
     { json, junit, report },
     { defaultReport: DEFAULT_REPORT, reportParts, inputs: filesIn(flags) },
@@ -88,6 +93,7 @@ export async function whatIfCommand(flags: WhatIfFlags): Promise<ExitCode> {
   const places: FindingPlaces = {
     replayCommand: (question) => `${samsaCommand()} replay ${asTyped(join(folder, findingPlanFile(question)))}`,
     page: isLabBuilt() ? (question) => join(folder, findingPage(question)) : undefined,
+    incidentPage: isLabBuilt() ? join(folder, INCIDENT_PAGE) : undefined,
   }
   const cases = casesOf(result, failOn, places)
   const publication: Publication = {
@@ -195,5 +201,12 @@ function filesOf(result: WhatIfResult, places: FindingPlaces, json: object): Rep
       [findingPage(question), plan && page && (() => failurePage(plan))],
     ]
   })
-  return { ...reportFiles(() => resultPage(result, { ...places, page }), json), ...Object.fromEntries(ofFindings) }
+  const { plan } = result.run
+  const incidentPage = page && INCIDENT_PAGE
+  const command = shownCommand(process.argv.slice(2), plan.whatIf!.origin!.setup)
+  return {
+    ...reportFiles(() => resultPage(result, { ...places, page, incidentPage }, command), json),
+    ...Object.fromEntries(ofFindings),
+    [INCIDENT_PAGE]: page && (() => failurePage(plan)),
+  }
 }

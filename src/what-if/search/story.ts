@@ -29,7 +29,7 @@ export function storyOfHarm(plan: Plan, effects: Effects | undefined, all: reado
     (entry) =>
       records.length > 0 &&
       named.test(entry.what) &&
-      (question === 'lost' || isByConsumer(entry) === isOfConsumers(question)),
+      (question === 'lost' || isOfConsumers(question) || !isByConsumer(entry)),
   )
   const fromUs = faults[0]?.atUs ?? timeline.find(({ what }) => what.startsWith(HANDLED))?.atUs ?? 0
   const causes = timeline.filter(

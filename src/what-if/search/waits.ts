@@ -31,7 +31,9 @@ export function waitsOf({ cluster: { broker }, producer, consumer, sessionMs }: 
 function retriesMsOf({ planned: { retries }, connection: { timeouts } }: Setup['consumer']): number {
   if (retries === undefined) return 0
   const { retryBackoffMs = 0, retryBackoffMaxMs = 0 } = timeouts
-  const pausesMs = Array.from({ length: Math.min(retries, 20) }, (_, at) => Math.min(retryBackoffMs * (1 << at), retryBackoffMaxMs))
+  const pausesMs = Array.from({ length: Math.min(retries, 20) }, (_, at) =>
+    Math.min(retryBackoffMs * (1 << at), retryBackoffMaxMs),
+  )
   return pausesMs.reduce((sum, ms) => sum + ms + FETCH_WAIT_MS, FETCH_WAIT_MS)
 }
 

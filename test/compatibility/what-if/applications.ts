@@ -3,13 +3,15 @@
  *
  * Each program of `programs` takes `producer|consumer BOOTSTRAP TOPIC SETTING=VALUE…`. The role is its client id, and the topic
  * names its group. A record is a number, and all have the same key. A producer sends each line of its input without waiting, and
- * later prints `acknowledged N` or `failed N`. A consumer prints `received N`, and stays in its handler until it reads a line.
+ * later prints `acknowledged N` or `failed N`. A consumer prints `received N`, and stays in its handler until it reads a line. On
+ * SIGTERM, a consumer of Java or librdkafka finishes the records of its poll, and closes.
  */
 
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import type { WhatIfSetup } from '../../../src/index.ts'
+import { GRACE_MS } from '../../../src/sim/programs/running-programs.ts'
 import { apacheKafka, ended } from '../../support/processes/commands.ts'
 
 export const python = process.env['SAMSA_PYTHON']
@@ -55,6 +57,13 @@ abstract class Application {
     return ended(this.#child, 'SIGKILL')
   }
 
+  /** Stops it as a deployment does. */
+  async stop(): Promise<void> {
+    const timer = setTimeout(() => void this.kill(), GRACE_MS)
+    await ended(this.#child, 'SIGTERM')
+    clearTimeout(timer)
+  }
+
   protected abstract onLine(word: string, record: number): void
 
   protected write(line: string): void {
@@ -96,23 +105,25 @@ export class ProducerApplication extends Application {
 export class ConsumerApplication extends Application {
   readonly received: number[] = []
   readonly handled: number[] = []
-  /** The handler never finishes this record. */
+  /** The handler finishes this record only by `finish`. */
   stuckAt: number | undefined
-  readonly #workMs: number
+  workMs: number
 
   constructor(setup: WhatIfSetup, place: Place) {
     super('consumer', setup, place)
-    this.#workMs = setup.workMs ?? WORK_MS
+    this.workMs = setup.workMs ?? WORK_MS
   }
 
   protected onLine(word: string, record: number): void {
     if (word !== 'received') return
     this.received.push(record)
     if (record === this.stuckAt) return
-    setTimeout(() => {
-      if (!this.isRunning) return
-      this.handled.push(record)
-      this.write('done')
-    }, this.#workMs)
+    setTimeout(() => this.finish(record), this.workMs).unref()
+  }
+
+  finish(record: number): void {
+    if (!this.isRunning) return
+    this.handled.push(record)
+    this.write('done')
   }
 }

@@ -49,6 +49,36 @@ const slowPoll = { 'max.poll.interval.ms': 8000, ...member }
 const slowHandler = { ...kafkajs, consumer: { fromBeginning: true, sessionTimeout: 10_000 }, workMs: 15_000 }
 const oneOffsetsReplica = { 'offsets.topic.replication.factor': 1, ...settings }
 
+/** The cases that need no replication share one broker. */
+const alone = { brokers: 1, replicas: 1, settings: oneOffsetsReplica }
+const storing = { consumer: { 'enable.auto.offset.store': false, ...member } }
+
+/** The search finds no harm to any record in these incidents. */
+export const harmless: readonly Pick<StagedFinding, 'name' | 'setup' | 'incident'>[] = [
+  ...[java, librdkafka].map((setup) => ({
+    name: 'idempotent sends overlap while the leader is restarted',
+    setup: { ...setup, ...idempotent, ...twoInSync },
+    incident: incidents.leaderRestartsUnderSends,
+  })),
+  ...[java, librdkafka].flatMap((setup) => [
+    {
+      name: 'idempotent sends overlap while a response is lost',
+      setup: { ...setup, ...alone, ...idempotent },
+      incident: incidents.responseIsLostUnderSends,
+    },
+    {
+      name: 'a consumer is restarted cleanly during a record',
+      setup: {
+        ...setup,
+        ...alone,
+        workMs: 2000,
+        consumer: { ...member, ...(setup === java && { 'max.poll.records': 2 }) },
+      },
+      incident: incidents.deployment('deployment:consumer:brief', 20, 1),
+    },
+  ]),
+]
+
 export const findings: readonly StagedFinding[] = [
   {
     name: 'acks=1 loses a record when the leader is restarted',
@@ -212,4 +242,38 @@ export const findings: readonly StagedFinding[] = [
     level: 'healthy',
     remedy: { consumer: { fromBeginning: true, sessionTimeout: 60_000 } },
   },
+  ...[java, librdkafka].map(
+    (setup): StagedFinding => ({
+      name: 'without idempotence, a lost response under overlapping sends stores records twice',
+      question: 'storedTwice',
+      setup: { ...setup, ...alone, producer: { 'enable.idempotence': false } },
+      incident: incidents.responseIsLostUnderSends,
+      level: 'one',
+    }),
+  ),
+  {
+    name: 'a deployment kills a slow handler whose record is committed, which skips it',
+    question: 'skipped',
+    setup: { ...librdkafka, ...alone, workMs: 45_000 },
+    incident: incidents.deployment('deployment:slow-record-committed', 3, 1),
+    level: 'routine',
+    remedy: storing,
+  },
+  {
+    name: 'a deployment kills a consumer in a slow poll, which repeats its records',
+    question: 'handledTwice',
+    setup: { ...java, ...alone, workMs: 4000, consumer: { 'max.poll.records': 20, ...member } },
+    incident: incidents.deployment('deployment:slow-poll', 20, 2),
+    level: 'routine',
+    remedy: { consumer: { 'max.poll.records': 2, ...member } },
+  },
 ]
+
+/** A rebalance waits for a member that is in its handler. */
+export const slowMembers: readonly WhatIfSetup[] = [java, librdkafka].map((setup) => ({
+  ...setup,
+  ...alone,
+  partitions: 2,
+  workMs: 60_000,
+  consumer: { ...member, ...(setup === java && { 'max.poll.records': 1 }) },
+}))

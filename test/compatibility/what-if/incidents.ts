@@ -5,18 +5,18 @@ import type { Scene } from './scene.ts'
 import { until } from './until.ts'
 
 export interface Incident {
-  /** Matches the search's words for it. */
-  readonly words: RegExp
+  /** The search's id for it. */
+  readonly id: string
   stage(scene: Scene): Promise<void>
 }
 
-const LEADER_MOVES = /^the leadership moves/
-const FOLLOWER_RESTARTS = /^the first follower( \(.*\))? is restarted cleanly$/
-const LEADER_RESTARTS = /^the leader( \(.*\))? is restarted cleanly$/
+const LEADER_MOVES = 'leader-move'
+const FOLLOWER_RESTARTS = 'rolling-restart:follower'
+const LEADER_RESTARTS = 'rolling-restart:leader'
 
 /** The leader takes a record that its followers have not fetched yet, and shuts down. */
 export const leaderRestartsAhead: Incident = {
-  words: LEADER_RESTARTS,
+  id: LEADER_RESTARTS,
   async stage(scene) {
     const { leader, follower, coordinator } = scene.roles
     await scene.store()
@@ -28,7 +28,7 @@ export const leaderRestartsAhead: Incident = {
 }
 
 export const leaderIsCutOff: Incident = {
-  words: /^the leader( \(.*\))? is cut off from the other nodes, but not from the clients$/,
+  id: 'partial-cut:leader',
   async stage(scene) {
     await scene.store()
     scene.cluster.cutOff(scene.roles.leader)
@@ -39,7 +39,7 @@ export const leaderIsCutOff: Incident = {
 
 /** The producer's next record goes to the old leader. */
 export const leaderMovesUnnoticed: Incident = {
-  words: LEADER_MOVES,
+  id: LEADER_MOVES,
   async stage(scene) {
     await scene.store()
     const requests = scene.intercept(scene.roles.leader, apis.produce, 'hold')
@@ -51,7 +51,7 @@ export const leaderMovesUnnoticed: Incident = {
 
 /** The next leader has a record that is not committed, because the other follower lacks it. */
 export const leaderMovesBeforeCommit: Incident = {
-  words: LEADER_MOVES,
+  id: LEADER_MOVES,
   async stage(scene) {
     const { leader, follower, coordinator } = scene.roles
     await scene.store()
@@ -63,7 +63,7 @@ export const leaderMovesBeforeCommit: Incident = {
 
 /** Two requests are on their way to the old leader. It refuses the first at once, and the second after a further send. */
 export const leaderMovesUnderRequests: Incident = {
-  words: LEADER_MOVES,
+  id: LEADER_MOVES,
   async stage(scene) {
     const { producer, cluster, roles } = scene
     await scene.store()
@@ -81,7 +81,7 @@ export const leaderMovesUnderRequests: Incident = {
 }
 
 export const responseIsLost: Incident = {
-  words: /^a response to the producer is lost$/,
+  id: 'lost-message:response',
   async stage(scene) {
     const { leader } = scene.roles
     await scene.store()
@@ -93,7 +93,7 @@ export const responseIsLost: Incident = {
 }
 
 export const leaderLosesDisk: Incident = {
-  words: /^the leader( \(.*\))? loses its disk/,
+  id: 'lost-disk:leader',
   async stage(scene) {
     await scene.store()
     await scene.cluster.loseDisk(scene.roles.leader)
@@ -101,7 +101,7 @@ export const leaderLosesDisk: Incident = {
 }
 
 export const loneLeaderLosesDisk: Incident = {
-  words: /^the leader cannot reach its followers, and later the leader loses its disk/,
+  id: 'partial-cut:leader:followers/lost-disk:leader:brief',
   async stage(scene) {
     await sendToLoneLeader(scene)
     await scene.cluster.loseDisk(scene.roles.leader)
@@ -110,7 +110,7 @@ export const loneLeaderLosesDisk: Incident = {
 }
 
 export const loneLeaderIsKilled: Incident = {
-  words: /^the leader cannot reach its followers, and later the leader is killed$/,
+  id: 'partial-cut:leader:followers/kill:leader',
   async stage(scene) {
     await sendToLoneLeader(scene)
     await scene.cluster.stop(scene.roles.leader, 'SIGKILL')
@@ -121,7 +121,7 @@ export const loneLeaderIsKilled: Incident = {
 /** A broker is down for a restart while the producer sends. */
 export function restartUnderWrites(role: 'leader' | 'follower'): Incident {
   return {
-    words: role === 'leader' ? LEADER_RESTARTS : FOLLOWER_RESTARTS,
+    id: role === 'leader' ? LEADER_RESTARTS : FOLLOWER_RESTARTS,
     async stage(scene) {
       const { producer } = scene
       await scene.store()
@@ -137,7 +137,7 @@ export function restartUnderWrites(role: 'leader' | 'follower'): Incident {
 
 /** A follower is down for a restart while records flow to a consumer. The consumer must go on when the follower is back. */
 export const followerRestartsUnderReads: Incident = {
-  words: FOLLOWER_RESTARTS,
+  id: FOLLOWER_RESTARTS,
   async stage(scene) {
     const { handled } = scene.startConsumer()
     await storeAndCommit(scene)
@@ -150,7 +150,7 @@ export const followerRestartsUnderReads: Incident = {
 }
 
 export const coordinatorLosesDisk: Incident = {
-  words: /^the coordinator( \(.*\))? loses its disk/,
+  id: 'lost-disk:coordinator',
   async stage(scene) {
     scene.startConsumer()
     await storeAndCommit(scene)
@@ -162,7 +162,7 @@ export const coordinatorLosesDisk: Incident = {
 
 /** The leader is down for a restart while the consumer has stored records to read. */
 export const leaderRestartsBeforeRead: Incident = {
-  words: LEADER_RESTARTS,
+  id: LEADER_RESTARTS,
   async stage(scene) {
     const last = await scene.store(3)
     await scene.cluster.stop(scene.roles.leader, 'SIGTERM')
@@ -175,7 +175,7 @@ export const leaderRestartsBeforeRead: Incident = {
 
 /** The consumer stays in its handler until its commit timer has fired. Its heartbeats show how much time has passed for it. */
 export const consumerIsKilledInRecord: Incident = {
-  words: /^a consumer is killed while it handles a record$/,
+  id: 'client-failure:kill-in-record',
   async stage(scene) {
     const last = await scene.store(3)
     const consumer = scene.startConsumer()
@@ -192,12 +192,57 @@ export const consumerIsKilledInRecord: Incident = {
 /** The consumer works until it has committed the backlog, or has handled a record again. */
 export function backlogOf(count: number): Incident {
   return {
-    words: /^a consumer gets a backlog/,
+    id: 'load:backlog',
     async stage(scene) {
       await scene.store(count)
       const { handled } = scene.startConsumer()
       const repeats = () => new Set(handled).size < handled.length
       await until('the backlog is committed or repeated', async () => repeats() || (await scene.committed()) === count)
+    },
+  }
+}
+
+/** Further sends begin while the response to the first is missing. */
+export const responseIsLostUnderSends: Incident = {
+  id: 'lost-message:response',
+  async stage(scene) {
+    const { leader } = scene.roles
+    await scene.store()
+    scene.intercept(leader, apis.produce, 'mute')
+    for (let count = 0; count < 3; count++) await appendAt(scene, leader)
+    scene.producer.send()
+    scene.cluster.linkTo(leader).heal()
+    scene.cluster.linkTo(leader).disconnect((clientId) => clientId === 'producer')
+    scene.producer.send()
+  },
+}
+
+/** The producer sends without waiting until the leader is down. */
+export const leaderRestartsUnderSends: Incident = {
+  id: LEADER_RESTARTS,
+  async stage(scene) {
+    await scene.store()
+    const sending = setInterval(() => scene.producer.send(), 20)
+    try {
+      await scene.cluster.stop(scene.roles.leader, 'SIGTERM')
+    } finally {
+      clearInterval(sending)
+    }
+  },
+}
+
+/** The consumer of a backlog gets SIGTERM during its record `at`, and is killed if it has not stopped in time. */
+export function deployment(id: string, count: number, at: number): Incident {
+  return {
+    id,
+    async stage(scene) {
+      const last = await scene.store(count)
+      const consumer = scene.startConsumer()
+      await until('the consumer is in its handler', () => consumer.received.includes(at))
+      await consumer.stop()
+      const next = scene.startConsumer()
+      next.workMs = 1
+      await until('the next consumer is at the end', () => next.handled.includes(last))
     },
   }
 }

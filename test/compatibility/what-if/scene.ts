@@ -1,4 +1,4 @@
-/** One run of an incident on the real cluster: a new topic with one partition, its applications, and what became of its records. */
+/** One run of an incident on the real cluster: a new topic with one partition by default, its applications, and what became of its records. */
 
 import { randomUUID } from 'node:crypto'
 import type { WhatIfResult, WhatIfSetup } from '../../../src/index.ts'
@@ -38,7 +38,9 @@ export class Scene {
     const { leader: coordinator } = await cluster.untilPartition(OFFSETS_TOPIC, 'has a leader', (it) => it.leader >= 0)
     const [leader = coordinator, follower = coordinator] = cluster.brokers.filter((id) => id !== coordinator)
     const scene = new Scene(cluster, setup, { leader, follower, coordinator }, isRemedied)
-    const assignments = [[leader, follower, coordinator].slice(0, setup.replicas)]
+    const assignments = Array.from({ length: setup.partitions ?? 1 }, () =>
+      [leader, follower, coordinator].slice(0, setup.replicas),
+    )
     const configs = Object.fromEntries(
       Object.entries(setup.topicSettings ?? {}).map(([name, value]) => [name, String(value)]),
     )

@@ -1,14 +1,8 @@
 /** `whatIf` gives each finding that `staged.night.test.ts` confirms on Apache Kafka, for the same setup and the same incident. */
 
 import { describe, expect, it } from 'vitest'
-import { type WhatIfResult, whatIf } from '../../../src/index.ts'
-import { findings } from './findings.ts'
-import { type Question, WATCH_MS } from './scene.ts'
-
-/** The search prolongs only the first stall of a level. The others count if they last as long as the real cluster is watched. */
-function harmsOf({ harms, pausesMs }: WhatIfResult['tried'][number]): readonly Question[] {
-  return [...harms, ...(['writesStop', 'readsStop'] as const).filter((stop) => pausesMs[stop] >= WATCH_MS)]
-}
+import { whatIf } from '../../../src/index.ts'
+import { findings, harmless, slowMembers } from './findings.ts'
 
 describe('the search', () => {
   for (const setup of new Set(findings.map((finding) => finding.setup))) {
@@ -17,9 +11,27 @@ describe('the search', () => {
       const { answers, tried } = await whatIf({ ...setup, remedy: false })
       for (const { name, question, incident, level, mildest = level } of ofSetup) {
         expect.soft(answers[question].level, name).toBe(mildest)
-        const same = tried.filter((each) => each.level === level && incident.words.test(each.incident))
-        expect.soft(same.flatMap(harmsOf), `${name}: ${incident.words}`).toContain(question)
+        expect
+          .soft(
+            tried.find(({ id }) => id === incident.id),
+            name,
+          )
+          .toMatchObject({ level, harms: expect.arrayContaining([question]) })
       }
+    })
+  }
+
+  for (const setup of slowMembers) {
+    it(`${setup.client}: a rebalance waits for a slow handler`, async () => {
+      const { tried } = await whatIf({ ...setup, incident: 'deployment:consumer:busy-group', remedy: false })
+      expect(tried.at(-1)!.pausesMs.readsStop).toBeGreaterThan(0.9 * setup.workMs!)
+    })
+  }
+
+  for (const { name, setup, incident } of harmless) {
+    it(`${setup.client}: no harm if ${name}`, async () => {
+      const { tried } = await whatIf({ ...setup, incident: incident.id, remedy: false })
+      expect(tried.at(-1)).toMatchObject({ id: incident.id, harms: [], undecided: null })
     })
   }
 })

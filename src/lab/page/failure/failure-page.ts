@@ -12,7 +12,8 @@ import { storyEntries } from '../../../sim/report/story.ts'
 import { simulate } from '../../../sim/run/simulate.ts'
 import type { RunEntry, Violation } from '../../../sim/run/verdict.ts'
 import type { WhatIfSetup } from '../../../what-if/options.ts'
-import { planAgain, setupIn } from '../../../what-if/rerun.ts'
+import { askedIn } from '../../../what-if/report/incident-link.ts'
+import { planAgain, planOfIncident, setupIn } from '../../../what-if/rerun.ts'
 import { storyOfHarm } from '../../../what-if/search/story.ts'
 import { messageOf } from '../../../world/message-of.ts'
 import { influencedAt, offsetConcerned, partitionConcerned } from '../../explanations/failure.ts'
@@ -98,14 +99,17 @@ export class FailurePage {
   }
 
   async #begin(): Promise<void> {
-    const found = this.#plan
+    const run = (plan: Plan) => simulate(plan, this.#host)
     try {
+      const setup = setupIn(this.#plan)
+      if (setup === undefined) return await this.#load(this.#plan)
+      globalThis.addEventListener('hashchange', () => location.reload())
+      const asked = askedIn(location.hash.slice(1))
+      const found = asked === undefined ? this.#plan : await planOfIncident(setup, asked, run)
       await this.#load(found)
-      const setup = setupIn(found)
-      if (setup === undefined) return
       const runAgain = async (other: WhatIfSetup): Promise<void> =>
-        this.#load(await planAgain(found, other, (plan) => simulate(plan, this.#host)))
-      new SettingsForm(setup, found.whatIf!.question ?? 'lost', runAgain)
+        this.#load(other === setup ? found : await planAgain(found, other, run))
+      new SettingsForm(setup, found.whatIf!.question, runAgain)
     } catch (error) {
       elementOf('title').textContent = 'The run failed'
       elementOf('expected').textContent = messageOf(error)
@@ -122,7 +126,9 @@ export class FailurePage {
     this.#show(failing, partitionConcerned(failing))
     const isOfMembers = failing.ownerships.some(({ client }) => violation?.message.includes(client))
     this.#open(isOfMembers ? 'owners' : 'replicas')
-    const atUs = plan.whatIf === undefined ? violation?.atUs : this.#shown!.story.at(-1)?.atUs
+    const { story } = this.#shown!
+    const end = story.findLast(({ fault }) => fault === undefined) ?? story.at(-1)
+    const atUs = plan.whatIf === undefined ? violation?.atUs : end?.atUs
     this.#chooseWindow(plan.whatIf === undefined ? failing.endUs : (atUs ?? 0))
     this.#player.goTo(atUs ?? 0)
   }

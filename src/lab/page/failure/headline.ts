@@ -1,5 +1,6 @@
 /** The headline of a failure page, which says what happened, and the line below it. */
 
+import { duration } from '../../../render/figures.ts'
 import { questions } from '../../../sim/plan/what-if.ts'
 import { verdictOf } from '../../../sim/report/category-words.ts'
 import { ruleLine, sentence } from '../../../sim/report/story.ts'
@@ -11,7 +12,8 @@ import { elementOf } from '../elements.ts'
 /** `expected` is the violation of the page's own plan. */
 export function writeHeadline(run: RecordedRun, expected: Violation | undefined): void {
   const [title, below] = ofSettings(run) ?? ofBroker(run.violation, expected)
-  const isFine = run.violation === undefined && run.effects?.isComplete !== false
+  const isHarmed = run.plan.whatIf?.question === undefined && Object.keys(run.effects?.harms ?? {}).length > 0
+  const isFine = run.violation === undefined && run.effects?.isComplete !== false && !isHarmed
   document.title = `samsa: ${title}`
   Object.assign(elementOf('title'), { textContent: title, className: isFine ? 'fine' : 'broken' })
   elementOf('expected').textContent = below
@@ -28,12 +30,20 @@ function ofBroker(violation: Violation | undefined, expected: Violation | undefi
 
 /** For a run of `samsa what-if`. The second line names the incident, and its other harms to records. */
 function ofSettings({ plan, effects }: RecordedRun): readonly [string, string] | undefined {
-  const question = plan.whatIf?.question
-  if (question === undefined || effects === undefined) return undefined
-  const harm = effects.harms[question]
+  if (effects === undefined) return undefined
+  const { question } = plan.whatIf!
+  const harm = question && effects.harms[question]
   const absent = effects.isComplete ? 'not in this run' : 'undecided, because the cluster did not recover'
   const others = questions.flatMap((other) => (other === question ? [] : (effects.harms[other]?.message ?? [])))
   const lines = [...(plan.story === undefined ? [] : [plan.story]), ...others.map((message) => `Also, ${message}`)]
+  const { writesStop, readsStop } = effects.pausesMs
+  if (effects.harms.writesStop === undefined && effects.harms.readsStop === undefined && writesStop + readsStop > 0)
+    lines.push(`Writes pause for ${duration(writesStop)}, and reads for ${duration(readsStop)}`)
+  if (question === undefined)
+    return [
+      others.length > 0 ? 'This run does harm' : effects.isComplete ? 'No harm in this run' : sentence(absent),
+      lines.map(sentence).join(' '),
+    ]
   const subject = subjects[question].replace(/^./, (letter) => letter.toUpperCase())
   return [`${subject}: ${harm?.message ?? absent}`, lines.map(sentence).join(' ')]
 }

@@ -17,15 +17,17 @@ const NUMBERS = [
 
 export class SettingsForm {
   readonly #found: WhatIfSetup
-  readonly #question: Question
+  readonly #question: Question | undefined
+  /** The fields as they are for `#found`. */
+  readonly #original: string
   readonly #run: (setup: WhatIfSetup) => Promise<void>
   readonly #texts = PARTS.map((part) =>
     element('textarea', { name: part, rows: 2, spellcheck: false, placeholder: 'KEY=VALUE' }),
   )
   readonly #numbers = NUMBERS.map(([name]) => element('input', { name, type: 'number', min: '1', required: true }))
 
-  /** `run` shows the incident with a setup. It may reject with a `WhatIfError`. */
-  constructor(found: WhatIfSetup, question: Question, run: (setup: WhatIfSetup) => Promise<void>) {
+  /** `run` shows the incident with a setup, which is `found` itself if nothing is changed. It may reject with a `WhatIfError`. */
+  constructor(found: WhatIfSetup, question: Question | undefined, run: (setup: WhatIfSetup) => Promise<void>) {
     this.#found = found
     this.#question = question
     this.#run = run
@@ -40,6 +42,11 @@ export class SettingsForm {
     elementOf('settings-reset').addEventListener('click', () => void this.#try(() => found))
     elementOf('settings').hidden = false
     this.#fill(found)
+    this.#original = this.#contents
+  }
+
+  get #contents(): string {
+    return JSON.stringify([...this.#texts, ...this.#numbers].map(({ value }) => value.trim()))
   }
 
   #fill(given: WhatIfSetup): void {
@@ -48,10 +55,13 @@ export class SettingsForm {
       this.#texts[at]!.value = Object.entries(given[part] ?? {})
         .map(([name, value]) => `${name}=${value}`)
         .join('\n')
+    for (const text of this.#texts) text.rows = Math.max(2, text.value.split('\n').length)
     for (const [at, [name]] of NUMBERS.entries()) this.#numbers[at]!.value = String(setup.shape[name])
     const suggestions = candidatesFor(setup)
-      .filter(({ helps }) => helps.includes(this.#question))
-      .map(({ changes }) => button(`Try ${changeWords(changes)}`, () => void this.#try(() => changed(given, changes))))
+      .filter(({ helps }) => this.#question !== undefined && helps.includes(this.#question))
+      .map(({ changes }) =>
+        button(`Try ${changeWords(changes)}`, () => void this.#try(() => changed(this.#typed(), changes))),
+      )
     elementOf('suggestions').replaceChildren(...suggestions)
     elementOf('settings-status').textContent = warningLines({
       gaps: gapsOf(setup),
@@ -63,8 +73,11 @@ export class SettingsForm {
 
   /** @throws {WhatIfError} */
   #typed(): WhatIfSetup {
-    const { replicaRacks, ...found } = this.#found
+    if (this.#contents === this.#original) return this.#found
     const [replicas, workMs] = this.#numbers.map(({ value }) => Number(value)) as [number, number]
+    const isResized = replicas !== setupOf(this.#found).shape.replicas
+    const resize = { part: 'topic', name: 'replicas', value: String(replicas) } as const
+    const { replicaRacks, ...found } = changed(this.#found, isResized ? [resize] : [])
     return {
       ...found,
       ...(replicaRacks !== undefined && { replicaRacks: Math.min(replicaRacks, replicas) }),

@@ -26,6 +26,8 @@ export interface Harm {
   readonly partition: number
   /** The ids of the records of that case. */
   readonly records: readonly number[]
+  /** The offset at which the log shows it, if it does. */
+  readonly offset?: number
   /** When the case was over, if that is known. */
   readonly untilUs?: number
   /** Whether it is a stop that outlasts the faults. */
@@ -107,7 +109,7 @@ function storedTwiceIn(log: readonly Stored[], partition: number): Harm | undefi
     const earlier = offsets.get(entry)
     if (earlier !== undefined) {
       const message = `${recordName(entry)} is in the log at offsets ${earlier} and ${offset}`
-      return { message, partition, records: [entry.id], untilUs: entry.acknowledgedUs ?? Infinity }
+      return { message, partition, records: [entry.id], offset, untilUs: entry.acknowledgedUs ?? Infinity }
     }
     offsets.set(entry, offset)
   }
@@ -122,7 +124,13 @@ function reorderedIn(log: readonly Stored[], partition: number): Harm | undefine
   const earlier = firsts[at]!
   const later = firsts[at - 1]!
   const message = `${recordName(earlier)} was sent before ${recordName(later)}, and is behind it in the log`
-  return { message, partition, records: [earlier.id, later.id], untilUs: earlier.acknowledgedUs! }
+  return {
+    message,
+    partition,
+    records: [earlier.id, later.id],
+    offset: log.find(({ entry }) => entry === earlier)!.offset,
+    untilUs: earlier.acknowledgedUs!,
+  }
 }
 
 function skippedIn(log: readonly Stored[], partition: number): Harm | undefined {
@@ -132,7 +140,7 @@ function skippedIn(log: readonly Stored[], partition: number): Harm | undefined 
   const [{ entry, offset }] = skipped as [Stored]
   const next = log.find((each) => each.offset > offset && each.entry.handled.length > 0)!.entry
   const message = `${recordName(entry)} is in the log at offset ${offset}, and no consumer has handled it${andMore(skipped.length, ' of its partition')}`
-  return { message, partition, records: [entry.id, next.id], untilUs: next.handled[0]!.atUs }
+  return { message, partition, records: [entry.id, next.id], offset, untilUs: next.handled[0]!.atUs }
 }
 
 function handledTwiceIn({ entries }: Ledger): Harm | undefined {
@@ -142,7 +150,8 @@ function handledTwiceIn({ entries }: Ledger): Harm | undefined {
   if (repeated.length === 0) return undefined
   const [entry] = repeated as [Entry]
   const message = `${recordName(entry)} was handled twice${andMore(repeated.length)}`
-  return { message, partition: entry.partition, records: [entry.id], untilUs: repeatOf(entry)!.atUs }
+  const { offset, atUs } = repeatOf(entry)!
+  return { message, partition: entry.partition, records: [entry.id], offset, untilUs: atUs }
 }
 
 function andMore(count: number, where = ''): string {

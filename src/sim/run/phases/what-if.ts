@@ -48,5 +48,6 @@ export async function runWhatIf(run: Run, program: RunningWhatIf): Promise<void>
   if (question === undefined || harm === undefined) return
   run.violated(isStop(question) ? 'liveness' : 'safety', question, harm.message, {
     partition: `${plan.topics[0]!.name}-${harm.partition}`,
+    ...(harm.offset !== undefined && { offset: harm.offset }),
   })
 }

@@ -9,14 +9,20 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
+volatile boolean isStopping;
+
 void main(String[] args) {
     Properties config = new Properties();
     config.put("bootstrap.servers", args[1]);
     config.put("client.id", args[0]);
     for (int at = 3; at < args.length; at++) config.put(args[at].split("=")[0], args[at].split("=")[1]);
-    if (args[0].equals("producer")) produce(config, args[2]);
-    else consume(config, args[2]);
-    System.exit(0);
+    try {
+        if (args[0].equals("producer")) produce(config, args[2]);
+        else consume(config, args[2]);
+    } catch (RuntimeException error) {
+        error.printStackTrace();
+    }
+    Runtime.getRuntime().halt(0);
 }
 
 void produce(Properties config, String topic) {
@@ -33,7 +39,12 @@ void consume(Properties config, String topic) {
     boolean commits = "false".equals(config.get("enable.auto.commit"));
     KafkaConsumer<String, String> consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
     consumer.subscribe(List.of(topic));
-    while (true) {
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+        isStopping = true;
+        // The main thread ends the process.
+        while (true) LockSupport.park();
+    }));
+    while (!isStopping) {
         ConsumerRecords<String, String> records = consumer.poll(Duration.ofMillis(500));
         for (ConsumerRecord<String, String> record : records) {
             IO.println("received " + record.value());
@@ -45,4 +56,5 @@ void consume(Properties config, String topic) {
             System.err.println(error);
         }
     }
+    consumer.close();
 }

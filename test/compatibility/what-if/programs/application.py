@@ -1,6 +1,7 @@
 """A producer or a consumer with librdkafka. ../applications.ts describes its arguments and its lines."""
 
 import os
+import signal
 import sys
 import threading
 
@@ -29,7 +30,9 @@ def produce():
 def consume():
     consumer = Consumer({"group.id": topic, **config})
     consumer.subscribe([topic])
-    while True:
+    stopping = threading.Event()
+    signal.signal(signal.SIGTERM, lambda *_: stopping.set())
+    while not stopping.is_set():
         message = consumer.poll(0.5)
         if message is None or message.error():
             continue
@@ -38,6 +41,7 @@ def consume():
             return
         if config.get("enable.auto.offset.store") == "false":
             consumer.store_offsets(message)
+    consumer.close()
 
 
 produce() if role == "producer" else consume()
