@@ -186,6 +186,6 @@ export function worstTiming({ replicas: { topic } }: Setup): NonNullable<Inciden
 }
 
 /** Whether a line of a timeline is one of the faults of `worstTiming`. */
-export function isOfTiming({ fault, what }: RunEntry): boolean {
-  return fault === 'late-message' || (fault === 'blocked-port' && what.includes(` ${LAG_MS} ms`))
+export function isOfTiming({ fault, lastsUs }: RunEntry): boolean {
+  return fault === 'late-message' || (fault === 'blocked-port' && lastsUs === LAG_MS * 1000)
 }
