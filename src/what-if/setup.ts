@@ -39,7 +39,7 @@ export interface Setup extends Pick<Placement, 'replicas' | 'controllers' | 'rac
   readonly uses: readonly SettingUse[]
   /** Sentences about what the client changes silently, what is assumed, and what the answers do not show. */
   readonly caveats: readonly string[]
-  /** What is not known or not modelled of the settings and the clients. */
+  /** What is not known or not modelled of the settings. */
   readonly gaps: readonly Gap[]
   /** How many of each are simulated. The brokers have the ids from 1. */
   readonly simulated: Pick<Shape, 'brokers' | 'controllers' | 'partitions'>
@@ -61,7 +61,7 @@ export function setupOf(options: WhatIfSetup): Setup {
   )
   const parts = [settings, topic, given.producer, given.consumer]
   const caveats = [producer.changed, consumer.assumed].filter((sentence) => sentence !== undefined)
-  const gaps = [...parts, producer, consumer].flatMap((each) => each.gaps ?? [])
+  const gaps = parts.flatMap((each) => each.gaps)
   const factorOf = (name: 'offsets.topic.replication.factor' | 'transaction.state.log.replication.factor'): number => {
     const factor = cluster.broker.value(name)
     const most = Math.min(shape.brokers, optionsMax.replicas)

@@ -85,7 +85,7 @@ test('--incident tells the story of one incident, and its report shows no unread
   )
   expect(stdout).toMatch(/^deployment:consumer: a consumer is restarted cleanly\n.*Result: no harm/ms)
   expect(stdout).toContain('Only the incident deployment:consumer was tried')
-  expect(read('one/index.html')).toContain('sasl.password=…')
+  expect(read('one/index.html')).toContain('sasl.password=***')
   expect(readdirSync(path('one')).filter((name) => read(`one/${name}`).includes('Zebra71x'))).toEqual([])
   expect(code).toBe(0)
 })

@@ -15,7 +15,7 @@ export function shownCommand(
     const [, option, name, value] = /^(--[\w-]+=|(?!--))([^=]*)=(.*)$/s.exec(word) ?? []
     const isSafe =
       value === undefined || value === '' || read.some((pair) => pair[0] === name && String(pair[1]) === value)
-    return asTyped(isSafe ? word : `${option}${name}=…`)
+    return asTyped(isSafe ? word : `${option}${name}=***`)
   })
   return secrets.hideInOutput([samsaCommand(), ...shown].join(' '))
 }

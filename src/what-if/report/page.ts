@@ -79,7 +79,7 @@ function settingsTable({ settings, run }: WhatIfResult): string {
   const read: WhatIfSetup = run.plan.whatIf!.origin!.setup
   const rows = settings.map(({ part, name, use }) => {
     const values = read[part] ?? {}
-    const value = Object.hasOwn(values, name) ? String(values[name]) : '…'
+    const value = Object.hasOwn(values, name) ? String(values[name]) : '***'
     return [partWords[part], name, value, use === 'notModelled' ? 'not modelled' : use].map((text) => cell(text))
   })
   return rows.length === 0 ? '<p>All settings have their defaults.</p>' : table(['of', 'setting', 'value', 'use'], rows)

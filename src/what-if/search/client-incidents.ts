@@ -6,6 +6,7 @@ import { planLimits } from '../../sim/checks/limits.ts'
 import type { Strike } from '../../sim/plan/plan.ts'
 import { type Burst, PRODUCER } from '../../sim/plan/what-if.ts'
 import { GRACE_MS } from '../../sim/programs/running-programs.ts'
+import { UNLIMITED } from '../settings/client-model.ts'
 import type { Setup } from '../setup.ts'
 import { type Backlog, BRIEF_MS, brief, type Lasting, lostMessage, type Named, ofConsumer } from './disruptions.ts'
 import { WAIT_MS_MAX, waitsOf } from './waits.ts'
@@ -61,7 +62,7 @@ export function deployments(setup: Setup): Lasting {
 
 /** The supervisor kills a consumer that has not finished the records of its poll in time. */
 function slowStops({ shape: { workMs }, consumer }: Setup): readonly Named[] {
-  const { maxPollRecords, maxPollIntervalMs, commits } = consumer.planned
+  const { maxPollRecords, maxPollIntervalMs } = consumer.planned
   const tooLongMs = GRACE_MS + BRIEF_MS
   const stop = (id: string, what: string, records: Backlog, step?: Parameters<typeof ofConsumer>[5]): Named => ({
     ...ofConsumer(
@@ -78,7 +79,7 @@ function slowStops({ shape: { workMs }, consumer }: Setup): readonly Named[] {
     const records = { count: 2, workMs: Math.min(workMs, tooLongMs) }
     return [
       stop('slow-record', 'its record takes', records, { step: 'effect', when: 'before', nth: 2 }),
-      ...(commits === 'in-background'
+      ...(commitsByTimer(consumer)
         ? [stop('slow-record-committed', 'the record during which it has committed takes', records, AFTER_COMMIT)]
         : []),
     ]
@@ -87,6 +88,11 @@ function slowStops({ shape: { workMs }, consumer }: Setup): readonly Named[] {
   if (restMs <= GRACE_MS || restMs >= maxPollIntervalMs) return []
   const rest = Math.min(maxPollRecords - 1, RECORDS_MAX)
   return [stop('slow-poll', "its poll's records take", { count: rest + 1, workMs: Math.ceil(restMs / rest) })]
+}
+
+/** Such a commit can come during any record. */
+function commitsByTimer({ planned }: Setup['consumer']): boolean {
+  return planned.commits === 'in-background' && planned.commitIntervalMs < UNLIMITED
 }
 
 const AFTER_COMMIT = { step: 'commit', when: 'after', nth: 1 } as const
@@ -180,7 +186,7 @@ export function consumerKills(setup: Setup): readonly Named[] {
     records,
     AFTER_COMMIT,
   )
-  return setup.consumer.planned.commits === 'in-background' ? [afterRecord, inRecord] : [afterRecord]
+  return commitsByTimer(setup.consumer) ? [afterRecord, inRecord] : [afterRecord]
 }
 
 /** The failures of a consumer besides the plain kills. */

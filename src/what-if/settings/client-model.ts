@@ -3,7 +3,7 @@
 import type { AssignorName } from '../../client/group/assignors.ts'
 import type { PlannedClient } from '../../sim/plan/plan.ts'
 import type { PlannedConsumer, PlannedProducer } from '../../sim/plan/what-if.ts'
-import { type Gap, OF_GROUP } from '../gap.ts'
+import { OF_GROUP } from '../gap.ts'
 import type { Given } from './given.ts'
 import type { Names } from './names.ts'
 import type { Premises } from './premises.ts'
@@ -20,8 +20,6 @@ export interface ModelledProducer {
   readonly connection: Connection
   /** What the client changes without an error, as a sentence. */
   readonly changed?: string | undefined
-  /** What the real client is known to do with these settings, and the simulated one does not. */
-  readonly gaps?: readonly Gap[]
 }
 
 export interface ModelledConsumer {
@@ -29,7 +27,6 @@ export interface ModelledConsumer {
   readonly connection: Connection
   /** What the application must do with these settings, as a sentence. */
   readonly assumed?: string | undefined
-  readonly gaps?: readonly Gap[]
 }
 
 /** What a client's behaviour depends on besides its settings. */

@@ -4,8 +4,6 @@
  */
 
 import { REMEMBERED_BATCHES } from '../../protocol/record-batch.ts'
-import { GRACE_MS } from '../../sim/programs/running-programs.ts'
-import { gap } from '../gap.ts'
 import { ACKS, type ClientModel, ISOLATION, type ModelledProducer, membershipIn, UNLIMITED } from './client-model.ts'
 import type { Given } from './given.ts'
 import { anyOf } from './names.ts'
@@ -26,14 +24,9 @@ const ASSIGNORS = ['range', 'roundrobin', 'cooperative-sticky'] as const
 export const STORING_OFFSETS =
   'the code stores each offset after it has handled the record (store_offsets, offsetsStore or StoreOffsets). Otherwise nothing is committed, and a restart skips or repeats records'
 
-const KILLED_IN_WORK = gap(
-  `Not modelled: a deployment that kills a consumer after ${GRACE_MS / 1000} s, when librdkafka has committed the record in work.`,
-  { questions: ['skipped'], level: 'routine' },
-)
-
 export const librdkafka: ClientModel = {
   producer,
-  consumer(given, { workMs }) {
+  consumer(given) {
     const membership = membershipIn(given, (name) => ASSIGNORS.find((known) => known === name))
     const { protocol, maxPollIntervalMs, sessionTimeoutMs, commitIntervalMs } = membership
     if (protocol === 'classic' && maxPollIntervalMs < sessionTimeoutMs) {
@@ -55,7 +48,6 @@ export const librdkafka: ClientModel = {
       },
       connection: { timeouts: { ...timeoutsIn(given), defaultApiTimeoutMs: 60_000 } },
       assumed: isAutomatic && !storesEarly ? `The answers assume that ${STORING_OFFSETS}.` : undefined,
-      gaps: isAutomatic && storesEarly && workMs > GRACE_MS ? [KILLED_IN_WORK] : [],
     }
   },
   irrelevant: anyOf(

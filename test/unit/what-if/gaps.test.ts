@@ -154,7 +154,10 @@ test('no change that is offered opens a question', () => {
 test('the remedy for a skipped record names the code that it needs', () => {
   const changes = candidatesFor(setupOf({ client: 'librdkafka' })).flatMap((candidate) => candidate.changes)
   const answers = Object.fromEntries(questions.map((each) => [each, { level: null, prevented: [] }]))
-  const lines = remedyLines({ answers } as WhatIfResult, { changes, answers, undecided: 0 } as unknown as Remedy)
+  const lines = remedyLines(
+    { answers } as unknown as WhatIfResult,
+    { changes, answers, undecided: 0 } as unknown as Remedy,
+  )
   expect(lines).toContainEqual(
     expect.stringMatching(/^NEEDED for enable.auto.offset.store=false: .* stores each offset/),
   )
