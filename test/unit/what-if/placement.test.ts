@@ -50,10 +50,10 @@ test.for<[WhatIfSetup, RegExp]>([
   expect(() => setupOf(given)).toThrow(message)
 })
 
-test('the simulated quorum breaks with the same racks as the real one, and no two incidents share an id', () => {
+test('the simulated quorum breaks with the same racks as the real one, and no two incidents share an id', async () => {
   const racks = (minLength: number, maxLength: number) =>
     fc.array(fc.constantFrom('a', 'b', 'c', 'd'), { minLength, maxLength })
-  fc.assert(
+  await fc.assert(
     fc.property(racks(3, 12), racks(1, 9), fc.integer({ min: 1, max: 3 }), (brokerRacks, controllerRacks, replicas) => {
       const setup = setupOf({ brokerRacks, controllerRacks, replicas })
       const breaks = (lost: number, all: number) => all - lost <= all / 2
