@@ -36,6 +36,12 @@ export function sizesIn(min: number, max: number): (text: string) => readonly nu
     })
 }
 
+/** A size as Kubernetes writes it, with or without a B: `500G` is 500 × 1000³ bytes, and `500Gi` 500 × 1024³. Otherwise NaN. */
+export function bytesIn(text: string): number {
+  const [, amount, unit = '', binary] = /^(\d+(?:\.\d+)?) ?(?:([kmgtp])(i)?)?b?$/.exec(text.toLowerCase()) ?? []
+  return Math.round(Number(amount) * (binary === undefined ? 1000 : 1024) ** ' kmgtp'.indexOf(unit || ' '))
+}
+
 /**
  * Parses a list of partition counts. They must be multiples of 10, because the benchmark's topics have 10 partitions
  * each.

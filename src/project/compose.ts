@@ -31,6 +31,14 @@ export interface ComposeService {
   readonly name: string
   /** The names under which other containers reach it. */
   readonly hosts: readonly string[]
+  /** The file and the line. */
+  readonly place: string
+  /** As it is written. Undefined if the service is built. */
+  readonly image: string | undefined
+  /** The number of its containers, or `global` for one on each machine of a swarm, if it is given. */
+  readonly scale: string | undefined
+  /** Its volumes, folders in memory and configs. */
+  readonly mounts: readonly Mount[]
   readonly server: ServerKind | undefined
   /** Whether it is built from the folder that was asked for or from one below, or runs the code that is mounted from there. */
   readonly isOwn: boolean
@@ -41,6 +49,8 @@ export interface ComposeService {
   readonly command: readonly string[]
   /** From the Dockerfile, `env_file` and `environment`, with references replaced. It may have secrets. */
   readonly env: Variables
+  /** The file and the line of each variable that is not the Dockerfile's. */
+  readonly envPlaces: Variables
   /** An example, such as `.env.example`, stands in for a required file that is missing. */
   readonly envFiles: readonly string[]
   readonly ports: readonly Port[]
@@ -84,6 +94,11 @@ export function readComposeAround(folder: string): Compose | undefined {
 /** Reads `main` with the files that Compose adds to it. No service is the project's own. @throws {ProjectError} */
 export function readComposeFile(main: string, shell: Shell = process.env): Compose {
   return new ServiceReader(projectOf(resolve(main), shell), undefined).read()
+}
+
+/** As `readComposeFile`, but no example stands in for a missing file, and an unset variable stays `${NAME}`. @throws {ProjectError} */
+export function readComposeAsWritten(main: string, shell: Shell = process.env): Compose {
+  return new ServiceReader(projectOf(resolve(main), shell, true), undefined).read()
 }
 
 /** For a service whose values are about to be used. @throws {ProjectError} */
@@ -136,7 +151,7 @@ class ServiceReader {
         : { name: `the dockerfile_inline of ${name}`, text: build.dockerfile_inline }
     const image = readDockerfile(inline ?? dockerfile ?? '', { target: build.target, args })
     const folder = context ?? volumes.find(({ target }) => target === fields.working_dir?.replace(/\/$/, ''))?.source
-    const { env, envFiles, notes, problem } = this.#environmentOf(fields, image.env)
+    const { env, envPlaces, envFiles, notes, problem } = this.#environmentOf(fields, image.env)
     const command = fields.entrypoint
       ? [...fields.entrypoint, ...(fields.command ?? [])]
       : [...image.entrypoint, ...(image.takesArguments ? (fields.command ?? image.command) : [])]
@@ -158,12 +173,21 @@ class ServiceReader {
     return {
       name,
       hosts: [name, fields.hostname ?? [], fields.container_name ?? [], aliases].flat(),
+      place: fields.places?.[''] ?? portablePath(this.#project.files[0]!),
+      image: fields.build === undefined ? fields.image : undefined,
+      scale: fields.scale ?? fields.deploy?.replicas,
+      mounts: [
+        ...volumes,
+        ...(fields.configs ?? []).map((target) => ({ source: undefined, target })),
+        ...(fields.tmpfs ?? []).map((target) => ({ source: undefined, target, isInMemory: true })),
+      ],
       server,
       isOwn,
       folder,
       dockerfile,
       command,
       env,
+      envPlaces,
       envFiles,
       ports: fields.ports ?? [],
       initSql: [...builtIn, ...initSqlOf(volumes)],
@@ -181,15 +205,16 @@ class ServiceReader {
     return isInside(asked, folder) && hints.some((hint) => hint === basename(asked) || hint.includes(path))
   }
 
-  #environmentOf({ environment, env_file: files = [] }: Fields, ofImage: Variables) {
+  #environmentOf({ environment, places: written, env_file: files = [] }: Fields, ofImage: Variables) {
     const own = this.#valuesOf(environment)
     const ofFiles = new Map<string, string>()
     const outer = (name: string) => this.#variables.references.lookUp(name) ?? own.get(name)
+    const places = new Map<string, string>()
     const envFiles: string[] = []
     const notes: string[] = []
     let problem: string | undefined
     for (const { path, isRequired, format, place } of files) {
-      const found = isRequired ? envFileOrExample(path) : [path].find(isFile)
+      const found = isRequired && !this.#variables.keepsReferences ? envFileOrExample(path) : [path].find(isFile)
       if (found === undefined && isRequired)
         problem ??= `${place}: the env file ${portablePath(path)} is missing; create it, or give it required: false`
       if (found === undefined) continue
@@ -197,7 +222,7 @@ class ServiceReader {
       envFiles.push(found)
       try {
         const add = format === 'raw' ? addRawEnv : addComposeEnv
-        add(found, ofFiles, { outer, ...this.#variables.references })
+        add(found, ofFiles, { outer, places, ...this.#variables.references })
       } catch (error) {
         if (!(error instanceof ProjectError)) throw error
         problem ??= error.message
@@ -205,7 +230,7 @@ class ServiceReader {
     }
     // A name without a value removes the variable, also that of the image.
     const env = Object.fromEntries([...new Map([...Object.entries(ofImage), ...ofFiles, ...own])].filter(hasValue))
-    return { env, envFiles, notes, problem }
+    return { env, envPlaces: { ...Object.fromEntries(places), ...written }, envFiles, notes, problem }
   }
 
   #valuesOf(assignments: Assignments | undefined): ReadonlyMap<string, string | undefined> {

@@ -9,6 +9,7 @@ import { BACKLOG_MS_MAX, pollMsOf, TRANSACTION_MS_MAX } from './search/client-in
 import { WAIT_MS_MAX } from './search/waits.ts'
 import { clientModels } from './settings/client-settings.ts'
 import type { Setup } from './setup.ts'
+import { gapsOfVersions, versionNotes } from './version-gaps.ts'
 
 const DAY_MS = 86_400_000
 
@@ -72,6 +73,7 @@ export function gapsOf(setup: Setup): readonly Gap[] {
   const zooKeeper = 'Not modelled: failures of ZooKeeper and of its controller. The search runs with KRaft.'
   return [
     ...gaps,
+    ...gapsOfVersions(setup),
     ...(cluster.hasZooKeeper ? [gap(zooKeeper, { questions: stops, level: 'one' })] : []),
     ...(isTooSlow
       ? [gap('Not modelled: a poll that takes longer than so high a max.poll.interval.ms.', OF_GROUP)]
@@ -105,7 +107,8 @@ export function gapsOfScope({ upTo = 'disaster' }: Scope): readonly Gap[] {
 }
 
 /** How the simulation differs from the setup, and what it leaves out. */
-export function limitsOf({ shape, simulated, cluster, producer }: Setup): readonly string[] {
+export function limitsOf(setup: Setup): readonly string[] {
+  const { shape, simulated, cluster, producer } = setup
   const reduced = (['brokers', 'controllers', 'partitions'] as const)
     .filter((name) => simulated[name] < shape[name])
     .map((name) => `${simulated[name]} of the ${shape[name]} ${name}`)
@@ -126,6 +129,7 @@ export function limitsOf({ shape, simulated, cluster, producer }: Setup): readon
       ? []
       : [`Simulated: ${reduced.join(', ')}. The others would have the same roles, or none.`]),
     `The runs use samsa's broker and a model of the client, with one producer and two consumers. They follow Kafka 4.4 ${cluster.eligibleLeaders ? 'with' : 'without'} eligible leader replicas, but avoid its known bugs in replication, groups and transactions.`,
+    ...versionNotes(setup),
     ...clientModels[shape.client].differences,
   ]
 }

@@ -3,6 +3,7 @@
 import { anyText, integer, listOf, mapOf, must, object, oneOf, problemOf, trueOrFalse } from '../world/checks.ts'
 import { levels } from './levels.ts'
 import { incidentKinds, type Scope } from './scope.ts'
+import { isKafkaVersion } from './settings/versions.ts'
 
 export const clientNames = ['java', 'librdkafka', 'kafkajs'] as const
 export type ClientName = (typeof clientNames)[number]
@@ -46,6 +47,10 @@ export interface WhatIfSetup {
   readonly consumer?: WhatIfSettings
   /** The time to handle one record, in milliseconds. Default 10. */
   readonly workMs?: number
+  /** The release of Apache Kafka, such as `3.9` or `3.9.1`, whose defaults the brokers have. Default 4.4. */
+  readonly kafkaVersion?: string
+  /** The same for Java's clients. Default: `kafkaVersion`. */
+  readonly clientVersion?: string
 }
 
 /** The logs whose replicas matter. */
@@ -100,6 +105,7 @@ export const optionsMax = {
 const SETTINGS_MAX = 1000
 
 const value = must('text, a number, true or false', (given) => ['string', 'number', 'boolean'].includes(typeof given))
+const version = must('a version of Apache Kafka, such as "3.9"', isKafkaVersion)
 const settings = { ...mapOf(value, anyText), maxProperties: SETTINGS_MAX }
 const RACK_CHARACTERS_MAX = 255
 const isRack = (given: unknown) =>
@@ -121,6 +127,8 @@ const shape = object(
     incident: anyText,
     remedy: trueOrFalse,
     client: oneOf(...clientNames),
+    kafkaVersion: version,
+    clientVersion: version,
     settings,
     onAllNodes: listOf(anyText, SETTINGS_MAX),
     topicSettings: settings,

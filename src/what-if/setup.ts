@@ -54,7 +54,7 @@ export function setupOf(options: WhatIfSetup): Setup {
   const given = { producer: new Given('producer', options.producer), consumer: new Given('consumer', options.consumer) }
   const cluster = clusterSettingsOf(settings, topic, options)
   const shape = shapeOf(options, cluster)
-  const { producer, consumer } = clientSettingsOf(shape, given)
+  const { producer, consumer } = clientSettingsOf(shape, given, options.clientVersion ?? options.kafkaVersion)
   settleUses(
     { settings, topicSettings: topic, ...given },
     { options, cluster, producer, consumer, workMs: shape.workMs },

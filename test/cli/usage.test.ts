@@ -25,7 +25,7 @@ const mistakes: readonly (readonly [args: readonly string[], message: RegExp])[]
   [['chaos', '--shard', '1/4', '--minutes', '5'], /give --seeds instead/],
   [['chaos', '--shard', '1/4', '--seeds', '3'], /3 seeds cannot be split into 4 shards/],
   [['what-if', '--fail-on', 'lots:one'], /The questions are lost, /],
-  [['what-if', '--topic', 'orders'], /--topic is for a running cluster/],
+  [['what-if', '--topic', 'orders'], /--topic names a topic of -b or --config/],
   [['properties', 'ordring'], /no guarantee, part or property "ordring"; the guarantees are ordering, /],
   [['properties', 'log-damage', '--rounds', '1', '--shard', '1/2'], /cannot be split into 2 shards/],
   [['mutants', '--only', 'torn-tial'], /did you mean kafka-1112-torn-tail-trusted\?/],

@@ -121,10 +121,45 @@ test('a limit is undecided if a setting that is not modelled may hide its harm',
   expect(code).toBe(1)
 })
 
+test("a compose file and Spring's configuration are shown and searched, and their passwords are not", {
+  timeout: 600_000,
+}, async () => {
+  const environment = '{ KAFKA_CFG_PROCESS_ROLES: "broker,controller", KAFKA_CFG_SSL_KEY_PASSWORD: Zebra71xZebra71x }'
+  writeFileSync(
+    path('compose.yaml'),
+    `services:\n  kafka:\n    image: bitnami/kafka:3.9\n    environment: ${environment}\n`,
+  )
+  writeFileSync(
+    path('application.yml'),
+    'spring.kafka:\n  producer.acks: 1\n  properties.ssl.key.password: Zebra71xZebra71x\n',
+  )
+  const files = ['--config', 'compose.yaml', '--producer', 'application.yml']
+  const shown = await run('what-if', ...files, '--show-setup')
+  expect(shown).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(/^producer +acks +1 +application.yml, line 2$/m),
+  })
+  expect(await run('what-if', ...files, '--show-setup', '--fail-on', 'lost:one')).toMatchObject({ code: 64 })
+  const { code, stdout, stderr } = await run(
+    'what-if',
+    ...files,
+    '--no-remedy',
+    '--fail-on',
+    'storedTwice:one',
+    '--report',
+    'own',
+  )
+  expect(stdout).toMatch(/^1 broker, 1 with a controller;/m)
+  expect(stdout).toContain('without eligible leader replicas')
+  expect(code).toBe(10)
+  const written = readdirSync(path('own')).map((name) => read(`own/${name}`))
+  expect([shown.stdout, stdout, stderr, ...written].some((text) => text.includes('Zebra71x'))).toBe(false)
+})
+
 test.for([
   ['ack=1\n', /producer.properties, line 1: .* did you mean acks\?/],
   ['acks=1 # fast\n', /producer.properties, line 1: acks takes .*comment/],
-  ['spring:\n  kafka:\n    acks: 1\n', /line 1: that is not KEY=VALUE/],
+  ['kafka:\n  producer:\n    acks: 1\n', /has no key below spring.kafka/],
   ['sasl.password=Zebra71x\nZebra71xZebra71x\n', /line 2: that is not KEY=VALUE/],
   ['ssl.key.password=\nZebra71x two\n', /line 2: that is not KEY=VALUE/],
   ['billing-1  | acks = 1\n', /line 1: that is not KEY=VALUE. Remove the container's name/],

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import { onTestFinished } from 'vitest'
 
 /** Returns the root of a repository with these files, which is removed after the test. */
-export function projectWith(files: Readonly<Record<string, string>>): string {
+export function projectWith(files: Readonly<Record<string, string | Uint8Array>>): string {
   const root = mkdtempSync(join(tmpdir(), 'samsa-project-'))
   onTestFinished(() => rmSync(root, { recursive: true }))
   for (const [name, text] of Object.entries({ '.git': '', ...files })) {

@@ -121,9 +121,13 @@ function checkCanCreate(settings: BrokerSettings, topics: string): void {
 /** Kafka has about 330 settings. The limit bounds the search for misspelt names. */
 const FILE_SETTINGS_MAX = 1000
 
-/** Almost any text, a compose file too, parses as properties. So a file without one known setting is rejected. */
+/** @throws {CommandError} */
 export function readConfiguration(path: string): GivenSettings {
-  const file = readPropertiesFile(path)
+  return checkedConfiguration(path, readPropertiesFile(path))
+}
+
+/** Almost any text, a compose file too, parses as properties. So a file without one known setting is rejected. */
+export function checkedConfiguration(path: string, file: GivenSettings): GivenSettings {
   const names = Object.keys(file)
   if (names.length > FILE_SETTINGS_MAX) {
     throw wrongUsage(`${path} has more than ${FILE_SETTINGS_MAX} settings; pass a server.properties file`)

@@ -42,8 +42,7 @@ export function readImageVariables(
   const withoutEffect: string[] = []
   for (const name of Object.keys(variables).sort()) {
     const setting = SETTING.exec(name)?.[1]
-    const isOther = name === CREATE_TOPICS || CLUSTER_ID.includes(name) || PLATFORM_VARIABLE.test(name)
-    if (setting === undefined || isOther || name in SECRET_VARIABLES) continue
+    if (setting === undefined || isOfImage(name)) continue
     const jaasFile = name === 'KAFKA_OPTS' ? javaProperty(variables, JAAS_FILE_SETTING) : undefined
     if (jaasFile !== undefined) settings[JAAS_FILE_SETTING] = { value: jaasFile, at: name }
     else if (JAVA_VARIABLE.test(name)) withoutEffect.push(name)
@@ -55,6 +54,15 @@ export function readImageVariables(
   const clusterId = ids.find(({ value }) => value !== '')
   const topics = topicsIn(variables[CREATE_TOPICS] ?? '', report)
   return { settings, topics, withoutEffect, ...(clusterId === undefined ? {} : { clusterId }) }
+}
+
+/** Whether the variable stands for a setting of the broker. */
+export function isSettingVariable(name: string): boolean {
+  return SETTING.test(name) && !isOfImage(name) && !JAVA_VARIABLE.test(name)
+}
+
+function isOfImage(name: string): boolean {
+  return name === CREATE_TOPICS || CLUSTER_ID.includes(name) || PLATFORM_VARIABLE.test(name) || name in SECRET_VARIABLES
 }
 
 /**
@@ -84,6 +92,7 @@ function topicsIn(text: string, report: ReportProblem): StartingTopics {
   return Object.fromEntries(topics)
 }
 
-function settingName(variable: string): string {
+/** `variable` has no prefix. */
+export function settingName(variable: string): string {
   return variable.toLowerCase().replaceAll('___', '-').replaceAll('__', '\0').replaceAll('_', '.').replaceAll('\0', '_')
 }

@@ -18,11 +18,15 @@ export function readPropertiesFile(
   example = 'server.properties',
   inJavaSyntax = (text: string) => text,
 ): GivenSettings {
-  const name = basename(path)
   // Java reads these files as ISO-8859-1.
   const text = readTextFile(path, `give the path of a file such as ${example}`, { otherwise: 'latin1' })
+  return propertiesIn(basename(path), inJavaSyntax(text))
+}
+
+/** The same for the text of the file `name`. @throws {CommandError} */
+export function propertiesIn(name: string, text: string): GivenSettings {
   try {
-    const properties = parseProperties(inJavaSyntax(text))
+    const properties = parseProperties(text)
     learnSecretsOf(properties)
     const settings = Object.fromEntries(
       properties.map(({ name: key, value, line }) => [key, { value, at: `${name}, line ${line}` }]),

@@ -6,6 +6,7 @@ import { levels } from '../../what-if/levels.ts'
 import { clientNames, optionsMax } from '../../what-if/options.ts'
 import type { FailOn } from '../../what-if/report/gate.ts'
 import { type IncidentKind, incidentKinds } from '../../what-if/scope.ts'
+import { isKafkaVersion, versionInConfluent } from '../../what-if/settings/versions.ts'
 import { didYouMean, similar } from '../../world/nearest-name.ts'
 import { withCommandConfig } from '../command-config-option.ts'
 import type { ExitCode } from '../exit-codes.ts'
@@ -18,33 +19,16 @@ Questions: ${questions.join(', ')}.
 Levels, from the mildest: ${levels.join(', ')}.
 Kinds of incidents: ${incidentKinds.join(', ')}.`
 
+const count = (name: keyof typeof optionsMax) => integerIn(1, optionsMax[name])
+const repeated = (text: string, earlier: readonly string[] = []) => [...earlier, text]
+
 export function addWhatIf(program: Command, done: (code: ExitCode) => void): void {
-  const count = (name: keyof typeof optionsMax) => integerIn(1, optionsMax[name])
-  const repeated = (text: string, earlier: readonly string[] = []) => [...earlier, text]
   const command = program
     .command('what-if')
     .description('find the mildest incident that loses, repeats, reorders or stalls records with your settings')
-    .optionsGroup('The cluster:')
-    .option('--brokers <n>', 'the number of brokers (default: 3)', count('brokers'))
-    .option('--controllers <n>', 'the number of controllers (default: 3)', count('controllers'))
-    .option('--combined', 'the controllers run on brokers (default: as process.roles says, or separate)')
-    .option('--racks <n>', 'the machines are spread over this many racks, each of which can fail', count('racks'))
-    .addOption(
-      new Option('--broker-racks <rack,…>', 'the rack or zone of each broker, such as a,b,c')
-        .argParser(racksIn)
-        .conflicts('racks'),
-    )
-    .option(
-      '--controller-racks <rack,…>',
-      "the same for the controllers (default: the brokers' racks in turn)",
-      racksIn,
-    )
-    .option('--config <file>', "the brokers' server.properties")
-    .option('--set <key=value>', "a broker setting, by Kafka's name; may be repeated", keyValue)
-  withBootstrap(command, bootstrapOption('read the setup of --topic from this cluster, and change nothing there'))
-  withCommandConfig(command)
+  withCluster(command)
     .optionsGroup('The topic:')
-    .option('--topic <name>', 'the topic in the cluster of -b')
+    .option('--topic <name>', 'the topic in the cluster of -b or --config')
     .option('--partitions <n>', 'the number of partitions (default: num.partitions)', count('partitions'))
     .option('--replicas <n>', 'the replication factor (default: default.replication.factor)', count('replicas'))
     .option('--topic-set <key=value>', 'a setting of the topic; may be repeated', keyValue)
@@ -52,10 +36,28 @@ export function addWhatIf(program: Command, done: (code: ExitCode) => void): voi
     .addOption(
       new Option('--client <name>', 'whose defaults and names of settings apply (default: java)').choices(clientNames),
     )
-    .option('--producer <file|key=value>', 'a properties file or a setting of the producer; may be repeated', repeated)
+    .option(
+      '--producer <file|key=value>',
+      "a setting of the producer, or its properties, Spring's configuration or its log; may be repeated",
+      repeated,
+    )
     .option('--consumer <file|key=value>', 'the same for the consumers', repeated)
+    .option('--profile <names>', "the active profiles of Spring's configuration", words)
+    .option(
+      '--client-version <version>',
+      "the version of Java's clients (default: as their log says, or the brokers')",
+      version,
+    )
     .option('--work-ms <ms>', 'the time to handle one record (default: 10)', millisecondsIn(1, optionsMax.workMs))
     .optionsGroup('The search and its result:')
+    .addOption(
+      new Option('--show-setup', 'print what was read, and from where, without a search').conflicts([
+        'failOn',
+        'json',
+        'junit',
+        'report',
+      ]),
+    )
     .option(
       '--fail-on <question:level,…>',
       'exit with 10 if that happens at that level or below, such as lost:two',
@@ -76,6 +78,39 @@ export function addWhatIf(program: Command, done: (code: ExitCode) => void): voi
     })
 }
 
+function withCluster(command: Command): Command {
+  command
+    .optionsGroup('The cluster:')
+    .option('--brokers <n>', 'the number of brokers (default: 3)', count('brokers'))
+    .option('--controllers <n>', 'the number of controllers (default: 3)', count('controllers'))
+    .option('--combined', 'the controllers run on brokers (default: as process.roles says, or separate)')
+    .option('--racks <n>', 'the machines are spread over this many racks, each of which can fail', count('racks'))
+    .addOption(
+      new Option('--broker-racks <rack,…>', 'the rack or zone of each broker, such as a,b,c')
+        .argParser(racksIn)
+        .conflicts('racks'),
+    )
+    .option(
+      '--controller-racks <rack,…>',
+      "the same for the controllers (default: the brokers' racks in turn)",
+      racksIn,
+    )
+    .option(
+      '--config <path>',
+      "server.properties, a compose or env file, Strimzi's resources or their folder, or what Kafka's tools describe; may be repeated",
+      repeated,
+    )
+    .option('--cluster <name>', 'one of several clusters in those files: a Kafka resource, or a compose service')
+    .option(
+      '--kafka-version <version>',
+      'whose defaults apply, such as 3.9 (default: as the files say, or 4.4)',
+      version,
+    )
+    .option('--set <key=value>', "a broker setting, by Kafka's name; may be repeated", keyValue)
+  withBootstrap(command, bootstrapOption('read the setup of --topic from this cluster, and change nothing there'))
+  return withCommandConfig(command)
+}
+
 function racksIn(text: string): readonly string[] {
   const racks = text.split(',').map((rack) => rack.trim())
   if (racks.includes('')) throw new InvalidArgumentError('It takes one name for each machine, such as a,b,c.')
@@ -84,6 +119,13 @@ function racksIn(text: string): readonly string[] {
 
 function kindsIn(text: string, earlier: readonly IncidentKind[] = []): readonly IncidentKind[] {
   return [...earlier, ...words(text).map((word) => among(incidentKinds, word, 'kinds'))]
+}
+
+function version(text: string): string {
+  if (isKafkaVersion(text)) return text
+  const meant = versionInConfluent(text)
+  const hint = meant === undefined ? '' : ` Confluent Platform ${text} has Kafka ${meant}.`
+  throw new InvalidArgumentError(`It takes a version of Apache Kafka, such as 3.9 or 3.9.1.${hint}`)
 }
 
 function failOn(text: string, earlier: FailOn = {}): FailOn {

@@ -1,11 +1,9 @@
 /**
- * Reads the setup of a topic from a running cluster. It sends only ApiVersions, Metadata, DescribeConfigs and DescribeQuorum, and
- * creates no topic. What it may not read keeps its default, and is a gap.
+ * Describes a running cluster. It sends only ApiVersions, Metadata, DescribeConfigs and DescribeQuorum, and creates no topic. What it may
+ * not read keeps its default, and is a gap.
  */
 
-import { brokerSetting } from '../../broker/config/broker-settings.ts'
-import { topicSetting } from '../../broker/config/topic-settings.ts'
-import { unservedSetting } from '../../broker/config/unserved-settings.ts'
+import { METADATA_VERSION } from '../../broker/metadata/features.ts'
 import { callApi } from '../../client/api-call.ts'
 import { Client } from '../../client/client.ts'
 import type { Services } from '../../client/services.ts'
@@ -16,57 +14,41 @@ import type { MetadataResponse } from '../../protocol/messages/03-metadata.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
 import { printable } from '../../render/printable.ts'
 import { ELR_FEATURE } from '../../sim/model/metadata/cluster-state.ts'
-import { type Gap, gap, OF_GROUP, type Reach } from '../../what-if/gap.ts'
-import type { WhatIfSetup } from '../../what-if/options.ts'
-import { isRead } from '../../what-if/settings/cluster-settings.ts'
-import { isBrokerDefault, isTopicSetting } from '../../what-if/settings/other-settings.ts'
+import { brokerIn, type Configs, topicIn } from '../../what-if/described/configs.ts'
+import type {
+  ClusterDescription,
+  NodeDescription,
+  Sourced,
+  TopicDescription,
+  Unknown,
+} from '../../what-if/described/description.ts'
+import { placementOf } from '../../what-if/described/placement.ts'
+import { unknownControllers } from '../../what-if/described/unknowns.ts'
+import { gap, OF_GROUP } from '../../what-if/gap.ts'
+import { isBefore, versionOfMetadata } from '../../what-if/settings/versions.ts'
 import { operatingFailure } from '../command-error.ts'
-import type { GivenSettings } from '../configuration/source.ts'
 import { type BootstrapOptions, failed, withClient } from '../kafka/connection.ts'
 
-export interface RunningSetup {
-  readonly shape: Pick<
-    WhatIfSetup,
-    'brokers' | 'controllers' | 'combined' | 'racks' | 'replicaRacks' | 'partitions' | 'replicas'
-  >
-  readonly settings: GivenSettings
-  readonly topicSettings: GivenSettings
-  /** Sentences about what could not be read, and about what was assumed. */
-  readonly caveats: readonly string[]
-  readonly gaps: readonly Gap[]
-  /** The names among `settings` that are not from a broker's own file. */
-  readonly onAllNodes: readonly string[]
-}
-
-/** Whether it matters if the controllers, or the log of transactions, cannot be read. */
-interface Needs {
-  readonly controllers: boolean
-  readonly transactions: boolean
-}
-
 type Topic = MetadataResponse['topics'][number]
-type Config = { readonly value: string; readonly source: number }
-type Configs = ReadonlyMap<string, Config>
 
-/** Kafka's `ConfigSource`. */
-const SOURCE = { topic: 1, broker: 2, cluster: 3, file: 4, default: 5 } as const
-/** The reach of what the setup does not need. */
-const OF_NOTHING = { questions: [] }
-/** The metadata and the quorum show these for the whole cluster. */
-const OF_SHAPE = ['broker.rack', 'process.roles', 'controller.quorum.voters']
-/** The simulated log of a group's offsets takes these from the brokers. */
-const OF_OFFSETS = ['min.insync.replicas', 'unclean.leader.election.enable']
+const AT = 'the running cluster'
+/** What it means not to know an internal topic, and the setting that stands in for its replicas. */
+const INTERNAL: ReadonlyMap<string, { readonly setting: string; readonly lack: Partial<Unknown> }> = new Map([
+  [OFFSETS_TOPIC, { setting: 'offsets.topic.replication.factor', lack: OF_GROUP }],
+  [TRANSACTIONS_TOPIC, { setting: 'transaction.state.log.replication.factor', lack: { about: 'transactions' } }],
+])
+/** Of one DescribeConfigs. A topic's settings take about 2 KB. */
+const TOPICS_PER_REQUEST = 200
 
-/** @throws {CommandError} if the cluster cannot be reached, or does not show the topic */
-export function readRunningSetup(
-  options: BootstrapOptions,
-  name: string,
-  needs: Needs = { controllers: true, transactions: true },
-): Promise<RunningSetup> {
+/**
+ * Describes one topic and the internal ones, or else all topics.
+ * @throws {CommandError} if the cluster cannot be reached, or does not show the topic
+ */
+export function describeRunningCluster(options: BootstrapOptions, topic?: string): Promise<ClusterDescription> {
   return withClient(options, async (client) => {
     const services = Client.openServices(client)
     try {
-      return await new ClusterReader(services, needs).read(name)
+      return await new ClusterReader(services).read(topic)
     } finally {
       services.connections.close()
     }
@@ -75,98 +57,94 @@ export function readRunningSetup(
 
 class ClusterReader {
   readonly #services: Services
-  readonly #needs: Needs
-  readonly #caveats: string[] = []
-  readonly #gaps: Gap[] = []
-  readonly #onAllNodes = new Set<string>()
-  readonly #settings = new Map<string, string>()
-  readonly #topicSettings = new Map<string, string>()
+  readonly #unknowns: Unknown[] = []
+  readonly #settings: Record<string, Sourced> = {}
+  #version: Sourced | undefined
+  #mayReadBrokers = true
 
-  constructor(services: Services, needs: Needs) {
+  constructor(services: Services) {
     this.#services = services
-    this.#needs = needs
   }
 
-  async read(name: string): Promise<RunningSetup> {
-    const topics = [...new Set([name, OFFSETS_TOPIC, TRANSACTIONS_TOPIC])].map((each) => ({ name: each }))
+  async read(name: string | undefined): Promise<ClusterDescription> {
+    const metadata = await this.#readMetadata([...new Set([name ?? [], ...INTERNAL.keys()].flat())])
+    const chosen = metadata.topics.find((topic) => topic.name === name)
+    if (name !== undefined && !isShown(chosen)) {
+      const isRefused = chosen?.errorCode === errorCode.TOPIC_AUTHORIZATION_FAILED
+      const next = isRefused ? 'allow this user to describe it' : '"samsa topics" lists the names'
+      throw operatingFailure(printable(`the cluster does not show the topic ${name} (${whyHidden(chosen)}); ${next}`))
+    }
+    for (const topic of metadata.topics) this.#noteIfHidden(topic)
+    const listed = name === undefined ? (await this.#readMetadata(null)).topics : metadata.topics
+    const shown = listed.filter(
+      (topic) => isShown(topic) && (name === undefined || topic === chosen || INTERNAL.has(topic.name!)),
+    )
+    const nodes = await this.#readNodes(shown, metadata)
+    await this.#readFeatures()
+    const topics: TopicDescription[] = []
+    for (let at = 0; at < shown.length; at += TOPICS_PER_REQUEST)
+      topics.push(...(await this.#readTopics(shown.slice(at, at + TOPICS_PER_REQUEST), metadata)))
+    const unknowns = this.#unknowns
+    return { version: this.#version, nodes, hasAllNodes: true, settings: this.#settings, topics, caveats: [], unknowns }
+  }
+
+  /** Null asks for all topics. */
+  async #readMetadata(names: readonly string[] | null): Promise<MetadataResponse> {
     // An older version would create the topics that are missing.
     const metadata = await this.#ask(apis.metadata, (version) => ({
-      topics: version < 4 ? null : topics,
+      topics: version < 4 || names === null ? null : names.map((name) => ({ name })),
       allowAutoTopicCreation: false,
     }))
     if (metadata instanceof Error) throw metadata
     this.#services.metadata.learn(metadata)
-    const named = (wanted: string) => metadata.topics.find((topic) => topic.name === wanted)
-    const topic = named(name)
-    if (!isShown(topic)) {
-      const next =
-        topic?.errorCode === errorCode.TOPIC_AUTHORIZATION_FAILED
-          ? 'allow this user to describe it'
-          : '"samsa topics" lists the names'
-      throw operatingFailure(printable(`the cluster does not show the topic ${name} (${whyHidden(topic)}); ${next}`))
-    }
-    await this.#readBrokers(topic, metadata)
-    await this.#readFeatures()
-    await this.#readTopic(name)
-    await this.#readOffsetsTopic(named(OFFSETS_TOPIC))
-    await this.#readTransactionsTopic(named(TRANSACTIONS_TOPIC))
-    const shape = { ...this.#placementOf(topic, metadata), ...(await this.#readQuorum(metadata)) }
-    const given = (values: ReadonlyMap<string, string>): GivenSettings =>
-      Object.fromEntries([...values].map(([key, value]) => [key, { value, at: 'the running cluster' }]))
-    return {
-      shape,
-      settings: given(this.#settings),
-      topicSettings: given(this.#topicSettings),
-      caveats: this.#caveats,
-      gaps: this.#gaps,
-      onAllNodes: [...this.#onAllNodes],
-    }
+    return metadata
   }
 
-  /** The weakest partition stands for the topic. */
-  #placementOf({ partitions }: Topic, { brokers }: MetadataResponse): RunningSetup['shape'] {
-    const rackOf = new Map(brokers.map(({ nodeId, rack }) => [nodeId, rack]))
-    const racks = new Set(brokers.flatMap(({ rack }) => rack ?? [])).size
-    const counts = partitions.map(({ replicaNodes }) => replicaNodes.length)
-    const replicas = least(counts)
-    const absent = new Set(partitions.flatMap(({ replicaNodes }) => replicaNodes.filter((id) => !rackOf.has(id))))
-    const spreads = partitions.map(({ replicaNodes }) => new Set(replicaNodes.map((id) => rackOf.get(id))).size)
-    if (counts.some((count) => count > replicas))
-      this.#caveats.push('The partitions have different numbers of replicas. The lowest is used.')
-    if (absent.size > 0 || partitions.some(({ isrNodes, replicaNodes }) => isrNodes.length < replicaNodes.length))
-      this.#lack(
-        'Some replicas are out of sync now, so it takes less than the answers say. They begin with a healthy cluster.',
+  #noteIfHidden(topic: Topic): void {
+    const internal = INTERNAL.get(topic.name!)
+    if (internal === undefined || isShown(topic) || topic.errorCode === errorCode.UNKNOWN_TOPIC_OR_PARTITION) return
+    const reason = `Not read: the replicas of ${topic.name} (${whyHidden(topic)}). ${internal.setting} is used instead.`
+    this.#unknowns.push({ ...gap(reason), ...internal.lack })
+  }
+
+  /** A broker that is offline is known only as a replica. */
+  async #readNodes(topics: readonly Topic[], { brokers }: MetadataResponse): Promise<readonly NodeDescription[]> {
+    const voters = await this.#readVoters()
+    const replicas = topics.flatMap(({ partitions }) => partitions.flatMap(({ replicaNodes }) => replicaNodes))
+    const brokerIds = new Set([...brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b), ...replicas])
+    const nodes: NodeDescription[] = []
+    for (const id of new Set([...brokerIds, ...voters])) {
+      const roles = (['broker', 'controller'] as const).filter((role) =>
+        role === 'broker' ? brokerIds.has(id) : voters.includes(id),
       )
-    const hasRacks = racks > 1
-    return {
-      brokers: brokers.length + absent.size,
-      partitions: partitions.length,
-      replicas,
-      ...(hasRacks && { racks, replicaRacks: Math.min(racks, least(spreads)) }),
+      const online = brokers.find(({ nodeId }) => nodeId === id)
+      const configs = online === undefined ? undefined : await this.#configsOfBroker(id)
+      const read = configs && brokerIn(configs)
+      Object.assign(this.#settings, read?.ofCluster)
+      this.#version ??= read?.version
+      nodes.push({ ...read?.node, name: `${roles[0]} ${id}`, at: AT, id, roles, rack: online?.rack ?? undefined })
     }
+    return nodes
   }
 
-  /** The leader of the first partition stands for the brokers of the topic. */
-  async #readBrokers({ partitions }: Topic, { brokers }: MetadataResponse): Promise<void> {
-    const hosts = new Set([partitions[0]!.leaderId, ...partitions.flatMap(({ replicaNodes }) => replicaNodes)])
-    const online = [...hosts].filter((id) => brokers.some(({ nodeId }) => nodeId === id))
-    const [first = brokers[0]!.nodeId, ...others] = online
-    const configs = await this.#configsOf('broker', String(first))
-    for (const [name, config] of configs) {
-      const isKafkas = (brokerSetting(name) ?? unservedSetting(name)) !== undefined
-      // The default of an older Kafka counts as changed.
-      const isSet = isKafkas && config.source !== SOURCE.default && !OF_SHAPE.includes(name)
-      if ((isRead(name) || isSet) && !isBrokerDefault(name, config.value)) this.#take(name, config)
-    }
-    if (configs.get('process.roles')?.value === 'broker') this.#settings.set('process.roles', 'broker')
-    if (configs.get('zookeeper.connect')?.value) this.#take('zookeeper.connect', configs.get('zookeeper.connect')!)
-    for (const id of configs.size === 0 ? [] : others) {
-      const theirs = await this.#configsOf('broker', String(id))
-      const differing = [...theirs].filter(([name, { value }]) => isRead(name) && configs.get(name)?.value !== value)
-      if (differing.length === 0) continue
-      const names = differing.map(([name]) => name).join(', ')
-      this.#lack(`Not modelled: broker ${id} differs from broker ${first} in ${names}.`)
-    }
+  /** After one broker has refused, no other is asked. */
+  async #configsOfBroker(id: number): Promise<Configs | undefined> {
+    const [configs] = this.#mayReadBrokers ? await this.#configsOf('broker', [String(id)]) : []
+    if (typeof configs !== 'string') return configs
+    this.#unknowns.push(gap(configs))
+    this.#mayReadBrokers = false
+    return undefined
+  }
+
+  async #readVoters(): Promise<readonly number[]> {
+    const topics = [{ topicName: METADATA_TOPIC, partitions: [{ partitionIndex: 0 }] }]
+    const response = await this.#ask(apis.describeQuorum, () => ({ topics }))
+    const voters = response instanceof Error ? [] : (response.topics[0]?.partitions[0]?.currentVoters ?? [])
+    if (voters.length === 0)
+      this.#unknowns.push(
+        unknownControllers(response instanceof Error ? response.message : errorName(response.errorCode)),
+      )
+    return voters.map(({ replicaId }) => replicaId)
   }
 
   async #readFeatures(): Promise<void> {
@@ -175,93 +153,63 @@ class ClusterReader {
       clientSoftwareVersion: '1',
     }))
     if (versions instanceof Error) throw versions
-    const level = versions.finalizedFeatures.find(({ name }) => name === ELR_FEATURE)?.maxVersionLevel ?? 0
-    if (level === 0) this.#settings.set(ELR_FEATURE, '0')
+    const levelOf = (feature: string) =>
+      versions.finalizedFeatures.find(({ name }) => name === feature)?.maxVersionLevel ?? 0
+    const release = versionOfMetadata(levelOf(METADATA_VERSION))
+    if (release !== undefined) this.#version = { value: release, at: `${METADATA_VERSION} of ${AT}` }
+    if (levelOf(ELR_FEATURE) === 0 || isBefore(release, '4.1'))
+      this.#settings[ELR_FEATURE] = { value: String(levelOf(ELR_FEATURE)), at: AT }
   }
 
-  /** An inherited value counts as the brokers', so that `--set` changes it. */
-  async #readTopic(name: string): Promise<void> {
-    for (const [key, config] of await this.#configsOf('topic', name)) {
-      const synonym = topicSetting(key)?.synonym
-      if (config.source !== SOURCE.topic) {
-        if (synonym === undefined || !isRead(synonym)) continue
-        if (OF_OFFSETS.includes(key) || !isBrokerDefault(synonym, config.value)) this.#take(synonym, config)
-      } else if (isTopicSetting(key)) this.#topicSettings.set(key, config.value)
-      else this.#lack(`Not modelled: ${key} of the topic (Kafka has no such setting).`)
-    }
+  async #readTopics(topics: readonly Topic[], { brokers }: MetadataResponse): Promise<readonly TopicDescription[]> {
+    const online = new Set(brokers.map(({ nodeId }) => nodeId))
+    const all = await this.#configsOf(
+      'topic',
+      topics.map(({ name }) => name!),
+    )
+    return topics.map(({ name, partitions }, at) => {
+      const configs = all[at]!
+      const { topic, ofCluster } = topicIn(typeof configs === 'string' ? new Map() : configs)
+      const placed = partitions.map(({ replicaNodes: replicas, isrNodes }) => ({
+        replicas,
+        isInSync: isrNodes.length >= replicas.length && replicas.every((id) => online.has(id)),
+      }))
+      const placement = placementOf(placed, AT)
+      const unread = typeof configs === 'string' ? [{ ...gap(configs), ...INTERNAL.get(name!)?.lack }] : []
+      if (INTERNAL.has(name!)) this.#unknowns.push(...unread)
+      Object.assign(this.#settings, ofCluster)
+      return {
+        name: name!,
+        at: AT,
+        ...placement,
+        ...topic,
+        unknowns: [...placement.unknowns, ...topic.unknowns, ...unread],
+      }
+    })
   }
 
-  #take(name: string, { value, source }: Config): void {
-    this.#settings.set(name, value)
-    if (source === SOURCE.file || source === SOURCE.broker) this.#onAllNodes.delete(name)
-    else this.#onAllNodes.add(name)
-  }
-
-  /** A topic that exists keeps its replicas, whatever the brokers' settings say now. */
-  async #readOffsetsTopic(topic: Topic | undefined): Promise<void> {
-    if (!this.#takeFactor(topic, OFFSETS_TOPIC, 'offsets.topic.replication.factor', OF_GROUP)) return
-    for (const [key, config] of await this.#configsOf('topic', OFFSETS_TOPIC, OF_GROUP)) {
-      if (config.source !== SOURCE.topic || !OF_OFFSETS.includes(key)) continue
-      const inherited = this.#settings.get(key)
-      if (!this.#topicSettings.has(key) && inherited !== undefined) this.#topicSettings.set(key, inherited)
-      this.#take(key, config)
-    }
-  }
-
-  async #readTransactionsTopic(topic: Topic | undefined): Promise<void> {
-    const reach = this.#needs.transactions ? {} : OF_NOTHING
-    if (!this.#takeFactor(topic, TRANSACTIONS_TOPIC, 'transaction.state.log.replication.factor', reach)) return
-    const minInSync = (await this.#configsOf('topic', TRANSACTIONS_TOPIC, reach)).get('min.insync.replicas')
-    if (minInSync !== undefined) this.#settings.set('transaction.state.log.min.isr', minInSync.value)
-  }
-
-  /** Returns whether the internal topic is shown. */
-  #takeFactor(topic: Topic | undefined, name: string, setting: string, reach: Reach): boolean {
-    if (isShown(topic))
-      this.#settings.set(setting, String(least(topic.partitions.map(({ replicaNodes }) => replicaNodes.length))))
-    else if (topic !== undefined && topic.errorCode !== errorCode.UNKNOWN_TOPIC_OR_PARTITION)
-      this.#lack(`Not read: the replicas of ${name} (${whyHidden(topic)}). ${setting} is used instead.`, reach)
-    return isShown(topic)
-  }
-
-  /** Notes what is not known, or not modelled. */
-  #lack(sentence: string, reach?: Reach): void {
-    this.#caveats.push(sentence)
-    if (reach !== OF_NOTHING) this.#gaps.push(gap(sentence, reach))
-  }
-
-  async #readQuorum({ brokers }: MetadataResponse): Promise<RunningSetup['shape']> {
-    const topics = [{ topicName: METADATA_TOPIC, partitions: [{ partitionIndex: 0 }] }]
-    const response = await this.#ask(apis.describeQuorum, () => ({ topics }))
-    const voters = response instanceof Error ? [] : (response.topics[0]?.partitions[0]?.currentVoters ?? [])
-    const isBroker = ({ replicaId }: (typeof voters)[number]) => brokers.some(({ nodeId }) => nodeId === replicaId)
-    if (voters.length > 0) return { controllers: voters.length, combined: voters.some(isBroker) }
-    const why = response instanceof Error ? response.message : errorName(response.errorCode)
-    const sentence = `Not read: the controllers (${why}). Give --controllers, and --combined if they run on brokers.`
-    this.#lack(sentence, this.#needs.controllers ? { level: 'routine' } : OF_NOTHING)
-    return {}
-  }
-
-  /** Empty if they cannot be read. Passwords have no value, and are left out. */
-  async #configsOf(kind: 'broker' | 'topic', resourceName: string, reach?: Reach): Promise<Configs> {
-    const resources = [{ resourceType: CONFIG_RESOURCE[kind], resourceName, configurationKeys: null }]
+  /** For each name its settings, or the sentences that say why they cannot be read. */
+  async #configsOf(kind: 'broker' | 'topic', names: readonly string[]): Promise<readonly (Configs | string)[]> {
+    const resources = names.map((resourceName) => ({
+      resourceType: CONFIG_RESOURCE[kind],
+      resourceName,
+      configurationKeys: null,
+    }))
     const response = await this.#ask(
       apis.describeConfigs,
       () => ({ resources }),
-      kind === 'broker' ? Number(resourceName) : undefined,
+      kind === 'broker' ? Number(names[0]) : undefined,
     )
-    const result = response instanceof Error ? undefined : response.results[0]
-    if (result?.errorCode === errorCode.NONE) {
-      const shown = result.configs.filter(({ value, isSensitive }) => value !== null && !isSensitive)
-      return new Map(shown.map(({ name, value, configSource }) => [name, { value: value!, source: configSource }]))
-    }
-    const why =
-      response instanceof Error ? response.message : errorName(result?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR)
-    this.#lack(
-      `Not read: the settings of ${kind} ${resourceName} (${why}). Defaults are used; allow this user DescribeConfigs on it.`,
-      reach,
-    )
-    return new Map()
+    return names.map((name) => {
+      const result = response instanceof Error ? undefined : response.results.find((each) => each.resourceName === name)
+      if (result?.errorCode === errorCode.NONE) {
+        const shown = result.configs.filter(({ value, isSensitive }) => value !== null && !isSensitive)
+        return new Map(shown.map((each) => [each.name, { value: each.value!, source: each.configSource, at: AT }]))
+      }
+      const why =
+        response instanceof Error ? response.message : errorName(result?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR)
+      return `Not read: the settings of ${kind} ${name} (${why}). Defaults are used; allow this user DescribeConfigs on it.`
+    })
   }
 
   #ask<Request extends Message, Response extends Message>(
@@ -276,14 +224,10 @@ class ClusterReader {
   }
 }
 
-function isShown(topic: Topic | undefined): topic is Topic & { readonly errorCode: typeof errorCode.NONE } {
+function isShown(topic: Topic | undefined): boolean {
   return topic?.errorCode === errorCode.NONE && topic.partitions.length > 0
 }
 
 function whyHidden(topic: Topic | undefined): string {
   return errorName(topic?.errorCode ?? errorCode.UNKNOWN_TOPIC_OR_PARTITION)
-}
-
-function least(numbers: readonly number[]): number {
-  return numbers.reduce((a, b) => Math.min(a, b))
 }

@@ -46,22 +46,23 @@ function onlyProjectIn(folder: string, shell: Shell): Unit | undefined {
   return folders.size === 1 ? projectIn([...folders][0]!, shell) : undefined
 }
 
-/** The project whose first file this is, or else this file alone. @throws {ProjectError} */
-export function projectOf(main: string, shell: Shell): Unit {
+/** The project whose first file this is, or else this file alone. `ProjectVariables` explains `keepsReferences`. @throws {ProjectError} */
+export function projectOf(main: string, shell: Shell, keepsReferences = false): Unit {
   const { COMPOSE_FILE: chosen, ...others } = shell
-  const ofShell = chosen?.includes(basename(main)) ? projectIn(resolve('.'), shell) : undefined
+  const ofShell = chosen?.includes(basename(main)) ? projectIn(resolve('.'), shell, keepsReferences) : undefined
   if (ofShell?.files[0] === main) return ofShell
   for (const folder of foldersUpToRoot(dirname(main))) {
-    const project = folder === dirname(main) || choosesFiles(folder, others) ? projectIn(folder, others) : undefined
+    const project =
+      folder === dirname(main) || choosesFiles(folder, others) ? projectIn(folder, others, keepsReferences) : undefined
     if (project?.files[0] === main) return project
   }
-  return unitOf([main], variablesIn(dirname(main), shell))
+  return unitOf([main], variablesIn(dirname(main), shell, keepsReferences))
 }
 
-function projectIn(folder: string, shell: Shell): Unit | undefined {
+function projectIn(folder: string, shell: Shell, keepsReferences = false): Unit | undefined {
   const [main, override] = [MAIN_FILES, OVERRIDES].map((names) => names.map((name) => join(folder, name)).find(isFile))
   if (main === undefined && !choosesFiles(folder, shell)) return undefined
-  const variables = variablesIn(folder, shell)
+  const variables = variablesIn(folder, shell, keepsReferences)
   const { lookUp } = variables.references
   const names = lookUp('COMPOSE_FILE')?.split(lookUp('COMPOSE_PATH_SEPARATOR') || delimiter)
   if (names === undefined) return main === undefined ? undefined : unitOf([main, override ?? []].flat(), variables)
@@ -84,9 +85,9 @@ function choosesFiles(folder: string, shell: Shell): boolean {
   return Boolean(shell['COMPOSE_FILE']) || (isFile(path) && /^[ \t]*(export )?COMPOSE_FILE\b/m.test(readText(path)))
 }
 
-function variablesIn(folder: string, shell: Shell): ProjectVariables {
+function variablesIn(folder: string, shell: Shell, keepsReferences = false): ProjectVariables {
   const values = new Map(Object.entries(shell).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])))
-  const variables = new ProjectVariables([{ values, title: 'your shell' }]).with('PWD', folder)
+  const variables = new ProjectVariables([{ values, title: 'your shell', keepsReferences }]).with('PWD', folder)
   const names = shell['COMPOSE_ENV_FILES']?.split(',').filter((name) => name !== '') ?? []
   if (names.length > 0)
     return variables.withFiles(

@@ -26,6 +26,12 @@ export interface Fields {
   readonly command?: readonly string[] | null
   readonly working_dir?: string
   readonly environment?: Assignments
+  /** The file and the line of each variable of `environment`, and of the service itself under an empty name. */
+  readonly places?: Readonly<Record<string, string>>
+  readonly scale?: string
+  readonly deploy?: { readonly replicas?: string }
+  readonly tmpfs?: readonly string[]
+  readonly configs?: readonly string[]
   readonly env_file?: readonly EnvFile[]
   readonly networks?: Readonly<Record<string, { readonly aliases?: readonly string[] } | null>>
   readonly hostname?: string
@@ -67,6 +73,7 @@ export interface Mount {
   /** Undefined for a volume, which is no folder of the project. */
   readonly source: string | undefined
   readonly target: string
+  readonly isInMemory?: boolean
 }
 
 /** What reads one field of one service. */
@@ -95,7 +102,15 @@ export function fieldsOf(name: string, written: unknown, document: ComposeDocume
     const read = readers[field]!(value, { folder, place, refuse })
     return read === undefined ? [] : [[field, read]]
   })
-  return { problems, ...Object.fromEntries(entries) }
+  return { problems, places: placesOf(name, mapOf(written)['environment'], document), ...Object.fromEntries(entries) }
+}
+
+function placesOf(service: string, environment: unknown, { placeAt }: ComposeDocument): Record<string, string> {
+  const places = Object.entries(environment ?? {}).map(([key, value]) => [
+    Array.isArray(environment) ? String(value).split('=', 1)[0] : key,
+    placeAt('services', service, 'environment', key),
+  ])
+  return Object.fromEntries([...places, ['', placeAt('services', service)]])
 }
 
 /** As a list, in which a later entry wins. */
@@ -124,6 +139,13 @@ const readers: Readonly<Record<string, Reader>> = {
   entrypoint: command,
   command,
   environment: assignments,
+  scale: String,
+  deploy: (value) => {
+    const { mode, replicas = mode === 'global' ? mode : undefined } = mapOf(value)
+    return replicas == null ? {} : { replicas: String(replicas) }
+  },
+  tmpfs: (value) => listOf(value).map((each) => String(each).replace(/\/?(:.*)?$/, '')),
+  configs: (value) => listOf(value).flatMap((each) => mapOf(each)['target'] ?? []),
   profiles: (value) => listOf(value).map(String),
   build: (value, reading) => {
     const { context, args, ...rest } = isObject(value) ? value : { context: value, args: undefined }
@@ -213,5 +235,6 @@ function mountOf(mount: unknown, folder: string): Mount {
   return {
     source: isBind ? pathIn(folder, String(source)) : undefined,
     target: String(target).replace(/(?<=.)\/$/, ''),
+    ...(mapOf(mount)['type'] === 'tmpfs' && { isInMemory: true }),
   }
 }

@@ -15,6 +15,7 @@ interface Source {
   /** Its name in a note on a value from here, which the project's own files do not show. */
   readonly title?: string
   readonly isExample?: boolean
+  readonly keepsReferences?: boolean
 }
 
 export class ProjectVariables {
@@ -70,14 +71,21 @@ export class ProjectVariables {
     throw new ProjectError(`${place}: the env file ${portablePath(missing)} is missing; create it`)
   }
 
+  /** Whether a variable that nothing sets stays a reference, `${NAME}`. Then no example stands in for it. */
+  get keepsReferences(): boolean {
+    return this.#sources.some(({ keepsReferences }) => keepsReferences)
+  }
+
   #withSource(paths: readonly string[], about: Omit<Source, 'values'>): ProjectVariables {
     const values = new Map<string, string>()
-    for (const path of paths) addComposeEnv(path, values, { outer: this.references.lookUp })
+    const standIn = (name: string) => (this.keepsReferences ? `\${${name}}` : undefined)
+    for (const path of paths) addComposeEnv(path, values, { outer: this.references.lookUp, standIn })
     secrets.learnSettings(Object.fromEntries(values))
     return new ProjectVariables([...this.#sources, { values, ...about }], this.origins)
   }
 
   #find(name: string, inExamples: boolean): string | undefined {
+    if (inExamples && this.keepsReferences) return `\${${name}}`
     const source = this.#sources.find(({ values, isExample = false }) => isExample === inExamples && values.has(name))
     const value = source?.values.get(name)
     if (source?.title === undefined) return value

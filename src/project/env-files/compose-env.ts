@@ -15,6 +15,8 @@ export interface EnvFileOptions {
   readonly skipsOtherLines?: boolean
   /** Whether a dollar sign is part of the value unless a brace or the name of a known variable follows. */
   readonly keepsDollars?: boolean
+  /** Receives the file and the line of each variable. */
+  readonly places?: Map<string, string>
 }
 
 const BLANK = '[ \\t\\v\\f\\r\\x85\\xa0]*'
@@ -38,8 +40,9 @@ export function addComposeEnv(path: string, variables: Map<string, string>, opti
     if (match !== null) at = pattern.lastIndex
     return match
   }
+  const place = () => placeOf(path, text.slice(0, start).split('\n').length)
   const refuse = (problem: string): never => {
-    throw new ProjectError(`${placeOf(path, text.slice(0, start).split('\n').length)}: ${problem}`)
+    throw new ProjectError(`${place()}: ${problem}`)
   }
   const scope = {
     refuse,
@@ -57,12 +60,14 @@ export function addComposeEnv(path: string, variables: Map<string, string>, opti
     const value =
       sign === undefined ? inherited : valueAfterSign(take(VALUE) ?? refuse('a quote is not closed; close it'), scope)
     if (value?.includes('\ufffd')) refuse(NOT_UTF8)
-    if (value !== undefined) variables.set(name!, value)
+    if (value === undefined) continue
+    variables.set(name!, value)
+    options.places?.set(name!, place())
   }
 }
 
 /** For `format: raw`: all that follows the first `=` is the value. @throws {ProjectError} */
-export function addRawEnv(path: string, variables: Map<string, string>, { outer }: EnvFileOptions): void {
+export function addRawEnv(path: string, variables: Map<string, string>, { outer, places }: EnvFileOptions): void {
   for (const [at, line] of textOf(path).split('\n').entries()) {
     const statement = line.replace(/\r$/, '').trimStart()
     if (statement === '' || statement.startsWith('#')) continue
@@ -72,7 +77,9 @@ export function addRawEnv(path: string, variables: Map<string, string>, { outer 
       throw new ProjectError(`${placeOf(path, at + 1)}: ${problem}`)
     }
     const value = written ?? outer(name)
-    if (value !== undefined) variables.set(name, value)
+    if (value === undefined) continue
+    variables.set(name, value)
+    places?.set(name, placeOf(path, at + 1))
   }
 }
 

@@ -19,6 +19,8 @@ export interface ConfigFile {
   readonly documents: readonly (readonly Setting[])[]
   /** Why there are none. It does not quote the text, which may have a password. */
   readonly problem?: string | undefined
+  /** In YAML, the line of the first key that its mapping has twice. */
+  readonly repeatedLine?: number | undefined
 }
 
 const FILE_BYTES_MAX = 2 ** 22
@@ -43,10 +45,11 @@ export function parseConfig(content: string, file: string, format: string): Conf
     if (!(error instanceof PropertiesError || error instanceof TomlError)) throw error
     return { documents: [], problem: `line ${error.line} is malformed` }
   }
-  const { contents, problem } = yamlDocuments(text.replace(FILTERED, '\u{E000}$&'))
+  const { contents, problem, repeatedLine, lineAt } = yamlDocuments(text.replace(FILTERED, '\u{E000}$&'))
   const unmarked = (each: Setting) => ({ ...each, value: each.value.replaceAll('\u{E000}', '') })
   return {
-    documents: contents.map((each) => flattened(each, [], file).map(unmarked)),
+    documents: contents.map((each, at) => flattened(each, [], file, (keys) => lineAt(at, keys)).map(unmarked)),
+    repeatedLine,
     problem: format === '.json' ? problem?.replace('YAML', 'JSON') : problem,
   }
 }
@@ -58,7 +61,7 @@ function propertyDocuments(text: string, file: string): readonly (readonly Setti
   let at = 0
   for (const { name, value, line } of parseProperties(text)) {
     while (line > (separators[at] ?? Infinity)) at++
-    documents[at]!.push({ name, value, file })
+    documents[at]!.push({ name, value, file, line })
   }
   return documents
 }
@@ -91,16 +94,28 @@ function xmlValues(text: string, file: string): readonly Setting[] {
     .filter(({ value }) => value !== '')
 }
 
-function flattened(value: unknown, keys: readonly string[], file: string): readonly Setting[] {
+function flattened(
+  value: unknown,
+  keys: readonly string[],
+  file: string,
+  lineAt?: (keys: readonly string[]) => number,
+): readonly Setting[] {
   const name = keys.join('.')
   const isMap = (each: unknown) => isObject(each) && !(each instanceof Date)
   if ([value].flat(Infinity).some(isMap))
     return Object.entries(value as object)
-      .flatMap(([key, each]) => flattened(each, [...keys, key], file))
+      .flatMap(([key, each]) => flattened(each, [...keys, key], file, lineAt))
       .map((each) => (Array.isArray(value) ? { ...each, list: name } : each))
   const quotedName = keys.map((key) => (key.includes('.') ? `"${key}"` : key)).join('.')
   const isList = Array.isArray(value)
   return [
-    { name, value: String(value ?? ''), file, ...(isList && { isList }), ...(quotedName !== name && { quotedName }) },
+    {
+      name,
+      value: String(value ?? ''),
+      file,
+      ...(lineAt && { line: lineAt(keys) }),
+      ...(isList && { isList }),
+      ...(quotedName !== name && { quotedName }),
+    },
   ]
 }

@@ -6,6 +6,8 @@ export interface Setting {
   readonly value: string
   /** Where the value is written. In a compose file, `#` and the service's name follow. */
   readonly file: string
+  /** Known for YAML, JSON and properties. */
+  readonly line?: number
   /** The variable or the `--flag` that is certain to replace it. Undefined if only an edit does. */
   readonly variable?: string | undefined
   /** Whether the program does not have the value unless it is passed. */

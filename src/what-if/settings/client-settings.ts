@@ -5,13 +5,13 @@ import { OF_GROUP } from '../gap.ts'
 import { type ClientName, clientNames } from '../options.ts'
 import type { ClientModel, Load, ModelledConsumer, ModelledProducer } from './client-model.ts'
 import { Given } from './given.ts'
-import { java } from './java.ts'
+import { javaOf } from './java.ts'
 import { kafkajs } from './kafkajs.ts'
 import { librdkafka } from './librdkafka.ts'
 import { anyOf } from './names.ts'
 import { premiseOf } from './premises.ts'
 
-export const clientModels: Readonly<Record<ClientName, ClientModel>> = { java, librdkafka, kafkajs }
+export const clientModels: Readonly<Record<ClientName, ClientModel>> = { java: javaOf(), librdkafka, kafkajs }
 
 /** The simulated clients have their own short times for these. */
 const WAITS = anyOf('fetch.max.wait.ms|fetch.wait.max.ms|maxWaitTimeInMs|linger.ms|queue.buffering.max.ms')
@@ -23,9 +23,11 @@ type Role = 'producer' | 'consumer'
 export function clientSettingsOf(
   { client, ...load }: Load & { readonly client: ClientName },
   given: Readonly<Record<Role, Given>>,
+  javaVersion?: string,
 ): { readonly producer: ModelledProducer; readonly consumer: ModelledConsumer } {
-  const producer = clientModels[client].producer(given.producer)
-  const consumer = clientModels[client].consumer(given.consumer, load)
+  const model = client === 'java' ? javaOf(javaVersion) : clientModels[client]
+  const producer = model.producer(given.producer)
+  const consumer = model.consumer(given.consumer, load)
   for (const role of ['producer', 'consumer'] as const) {
     const { names, unread } = given[role]
     for (const name of names.filter((each) => unread.includes(each) || WAITS.has(each)))
@@ -68,7 +70,8 @@ function classify(both: Readonly<Record<Role, Given>>, name: string, client: Cli
   given.leaveOut(name, `it is not a known setting of ${client}${didYouMean(other === undefined ? [] : [other])}`)
 }
 
-function modelledNames(client: ClientName, role: Role): ReadonlySet<string> {
+/** The settings that the search reads of this client. */
+export function modelledNames(client: ClientName, role: Role): ReadonlySet<string> {
   const empty = new Given(role)
   clientModels[client][role](empty, { brokers: 1, partitions: 1, workMs: 1 })
   return empty.known

@@ -9,6 +9,7 @@ import type { Given } from './given.ts'
 import { anyOf, type Names } from './names.ts'
 import { leaveOutMisplaced } from './node-roles.ts'
 import { classifyBrokerSetting, classifyTopicSetting } from './other-settings.ts'
+import { isBefore, olderDefaults } from './versions.ts'
 
 type Texts = Readonly<Record<string, string>>
 
@@ -53,12 +54,15 @@ export interface ClusterSettings {
 
 /** @throws {WhatIfError} for a misspelt name or an invalid value */
 export function clusterSettingsOf(broker: Given, topic: Given, options: WhatIfSetup): ClusterSettings {
-  const eligibleLeaders = hasEligibleLeaders(broker)
+  const eligibleLeaders = hasEligibleLeaders(broker, options.kafkaVersion)
   const roles = broker.take('process.roles')?.value ?? ''
   const own = (['broker', 'controller'] as const).filter((role) => roles.includes(role))
   if (own.length === 1) leaveOutMisplaced(broker, options, { role: own[0]!, isRead, eligibleLeaders })
   const voters = broker.take('controller.quorum.voters')?.value.match(/@/g)?.length
-  const applied = takeAll(broker, [SIMULATED, READ], (name, value) => settingsRefusal({ [name]: value }))
+  const applied = {
+    ...olderDefaults(options.kafkaVersion),
+    ...takeAll(broker, [SIMULATED, READ], (name, value) => settingsRefusal({ [name]: value })),
+  }
   const ofTopic = takeAll(topic, [TOPIC_SIMULATED, TOPIC_READ], topicSettingProblem)
   for (const name of broker.unread) classifyBrokerSetting(broker, name, isRead)
   for (const name of topic.unread) classifyTopicSetting(topic, name)
@@ -72,7 +76,7 @@ export function clusterSettingsOf(broker: Given, topic: Given, options: WhatIfSe
     simulated: withFlushCheck(flushed, 'log.flush.interval.ms', checkMs, broker),
     topicSimulated: withFlushCheck(only(ofTopic, TOPIC_SIMULATED), 'flush.ms', checkMs, topic),
     eligibleLeaders,
-    hasZooKeeper: roles === '' && (broker.peek('zookeeper.connect') ?? '') !== '',
+    hasZooKeeper: hasZooKeeper(broker, roles, options.kafkaVersion),
     isCombined: roles === '' ? undefined : own.length === 2,
     voters,
     broker: effective,
@@ -85,13 +89,24 @@ export function isRead(name: string): boolean {
   return SIMULATED.has(name) || READ.has(name)
 }
 
-function hasEligibleLeaders(broker: Given): boolean {
+/** @throws {WhatIfError} if the version cannot have it */
+function hasZooKeeper(broker: Given, roles: string, kafkaVersion: string | undefined): boolean {
+  const isNamed = roles === '' && (broker.peek('zookeeper.connect') ?? '') !== ''
+  if (isNamed && kafkaVersion !== undefined && !isBefore(kafkaVersion, '4.0'))
+    throw broker.refusal('zookeeper.connect', `Kafka ${kafkaVersion} cannot use ZooKeeper; give the right version`)
+  return isNamed || isBefore(kafkaVersion, '2.8')
+}
+
+/** @throws {WhatIfError} if the settings ask for them, and the version lacks them */
+export function hasEligibleLeaders(broker: Given, kafkaVersion: string | undefined): boolean {
   const version = broker.integer(ELR_FEATURE, 0, 1)
   const signs = OF_OLD_CLUSTERS.filter((name) => broker.isSet(name))
   broker.ignore(...OF_OLD_CLUSTERS.filter((name) => version !== undefined || name !== signs[0]))
   for (const name of signs.filter((each) => each.endsWith('.version') && broker.peek(each)!.startsWith('0.')))
     broker.leaveOut(name, 'such old formats lack leader epochs and idempotence')
-  return version === undefined ? signs.length === 0 : version === 1
+  if (version === 1 && isBefore(kafkaVersion, '4.0'))
+    throw broker.refusal(ELR_FEATURE, `Kafka ${kafkaVersion} has no eligible leader replicas; remove ${ELR_FEATURE}`)
+  return version === undefined ? signs.length === 0 && !isBefore(kafkaVersion, '4.1') : version === 1
 }
 
 /** Kafka looks for logs that are due for a flush only every `checkMs`, and by default never. samsa's broker needs no such check. */

@@ -24,6 +24,11 @@ interface Context {
   readonly eligibleLeaders: boolean
 }
 
+/** Whether the controllers' value of a setting counts, and not the brokers'. */
+export function isOfControllers(name: string, eligibleLeaders: boolean): boolean {
+  return OF_CONTROLLERS.has(name) || (name === 'min.insync.replicas' && eligibleLeaders)
+}
+
 /** Decides about the settings that a node with this one role does not read. */
 export function leaveOutMisplaced(
   given: Given,
@@ -38,8 +43,7 @@ export function leaveOutMisplaced(
   const others = role === 'broker' ? 'controllers' : 'brokers'
   for (const name of given.unread) {
     if (!isRead(name) || OF_EVERY_NODE.has(name) || onAllNodes.includes(name)) continue
-    const isOfControllers = OF_CONTROLLERS.has(name) || (name === 'min.insync.replicas' && eligibleLeaders)
-    if (isOfControllers === (role === 'controller')) continue
+    if (isOfControllers(name, eligibleLeaders) === (role === 'controller')) continue
     if (isBrokerDefault(name, given.peek(name)!) || replaced.get(name) !== undefined) given.ignore(name)
     else {
       const reason = `with process.roles=${role} it does not count, because the ${others} decide it; if all nodes have these settings, add --set process.roles=`

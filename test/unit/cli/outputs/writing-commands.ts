@@ -86,5 +86,5 @@ export const inputs = [
     '--consumer',
     '--kafka-home',
   ],
-  ...['doctor --dir', 'info --dir', 'grade <file|folder>', 'merge <files>'],
+  ...['doctor --dir', 'info --dir', 'grade <file|folder>', 'merge <files>', 'what-if --profile'],
 ]

@@ -1,10 +1,7 @@
 import { expect, test } from 'vitest'
-import { valuesOf } from '../../../../src/cli/configuration/configured.ts'
 import { hostAndPort } from '../../../../src/cli/option-values.ts'
-import { readRunningSetup } from '../../../../src/cli/what-if/running-cluster.ts'
 import { startCluster } from '../../../../src/cluster/start-cluster.ts'
-import { gapsOf } from '../../../../src/what-if/notes.ts'
-import { setupOf } from '../../../../src/what-if/setup.ts'
+import { readSetup } from './read-setup.ts'
 
 const orders = { partitions: 4, replicationFactor: 2, configs: { 'min.insync.replicas': '2' } }
 
@@ -15,14 +12,18 @@ test('the topology and the settings of a topic are read, and nothing is created'
     settings: { 'replica.lag.time.max.ms': '10000' },
   })
   const bootstrap = cluster.bootstrap.map(hostAndPort)
-  expect(await readRunningSetup({ bootstrap }, 'orders')).toMatchObject({
-    shape: { brokers: 3, partitions: 4, replicas: 2 },
-    settings: { 'replica.lag.time.max.ms': { value: '10000' } },
-    topicSettings: { 'min.insync.replicas': { value: '2' } },
+  expect(await readSetup({ bootstrap, topic: 'orders' })).toMatchObject({
+    options: {
+      brokers: 3,
+      partitions: 4,
+      replicas: 2,
+      settings: { 'replica.lag.time.max.ms': '10000' },
+      topicSettings: { 'min.insync.replicas': '2' },
+    },
     caveats: [],
     gaps: [],
   })
-  await expect(readRunningSetup({ bootstrap }, 'order')).rejects.toThrow('does not show the topic order')
+  await expect(readSetup({ bootstrap, topic: 'order' })).rejects.toThrow('does not show the topic order')
   const topics = await cluster.client().describeTopics()
   expect(topics).toMatchObject({ value: [{ name: 'orders' }] })
 })
@@ -32,17 +33,8 @@ test.for([
   [{ 'producer.id.expiration.ms': '1000' }, [expect.stringContaining('producer.id.expiration.ms of the brokers')]],
 ] as const)('a cluster with the settings %j has these gaps: %j', async ([settings, reasons]) => {
   await using cluster = await startCluster({ topics: { orders: { partitions: 1 } }, settings })
-  const { shape, onAllNodes, ...read } = await readRunningSetup(
-    { bootstrap: cluster.bootstrap.map(hostAndPort) },
-    'orders',
-  )
-  const setup = setupOf({
-    ...shape,
-    onAllNodes,
-    settings: valuesOf(read.settings),
-    topicSettings: valuesOf(read.topicSettings),
-  })
-  expect([...read.gaps, ...gapsOf(setup)].map(({ reason }) => reason)).toEqual(reasons)
+  const { open } = await readSetup({ bootstrap: cluster.bootstrap.map(hostAndPort), topic: 'orders' })
+  expect(open).toEqual(reasons)
 })
 
 test('what a user may not read is named', async () => {
@@ -51,10 +43,11 @@ test('what a user may not read is named', async () => {
   ] as const
   await using cluster = await startCluster({ users: { alice: 'secret' }, acls, topics: { orders: { partitions: 1 } } })
   const { security } = cluster.clientConfig({ user: 'alice' })
-  const { caveats, gaps } = await readRunningSetup(
-    { bootstrap: cluster.bootstrap.map(hostAndPort), security },
-    'orders',
-  )
+  const { caveats, gaps } = await readSetup({
+    bootstrap: cluster.bootstrap.map(hostAndPort),
+    security,
+    topic: 'orders',
+  })
   for (const unread of [
     'settings of broker',
     'settings of topic orders',

@@ -1,0 +1,105 @@
+/** The checked setup of one topic, with the origin of each value. */
+
+import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from '../../protocol/constants.ts'
+import { abridged } from '../../render/figures.ts'
+import { printable } from '../../render/printable.ts'
+import {
+  type ClusterDescription,
+  isPlaceholder,
+  type Settings,
+  type Sourced,
+  type TopicDescription,
+} from '../../what-if/described/description.ts'
+import type { SourcedShape } from '../../what-if/described/shape.ts'
+import { topicPartOf } from '../../what-if/described/topic-part.ts'
+import type { Gap } from '../../what-if/gap.ts'
+import { checkOptions, type Part, WhatIfError, type WhatIfSetup } from '../../what-if/options.ts'
+import { type Setup, setupOf } from '../../what-if/setup.ts'
+import { didYouMean, similar } from '../../world/nearest-name.ts'
+import { wrongUsage } from '../command-error.ts'
+import { valuesOf } from '../configuration/configured.ts'
+import { literalHint } from '../configuration/value-hints.ts'
+import { PLACEHOLDER, refusal } from './files/refusal.ts'
+import type { Local, SourceFlags } from './gathered.ts'
+
+export interface TopicSetup {
+  /** Undefined for a new topic with the brokers' defaults. */
+  readonly topic: TopicDescription | undefined
+  /** What the search is given. */
+  readonly options: WhatIfSetup
+  readonly setup: Setup
+  readonly shape: SourcedShape & { readonly clientVersion?: Sourced }
+  readonly settings: Readonly<Record<Part, Settings>>
+  /** What was assumed or not read on the way. The search adds its own. */
+  readonly caveats: readonly string[]
+  readonly gaps: readonly Gap[]
+}
+
+const OPTION_OF = { settings: '--set', topicSettings: '--topic-set', producer: '--producer', consumer: '--consumer' }
+const NAMES_SHOWN = 10
+
+/** The topic of `--topic`, or else all that are not Kafka's own. @throws {CommandError} */
+export function chosenTopics({ topics }: ClusterDescription, name: string | undefined): readonly TopicDescription[] {
+  if (name === undefined) return topics.filter((each) => ![OFFSETS_TOPIC, TRANSACTIONS_TOPIC].includes(each.name))
+  const names = topics.map((each) => each.name)
+  if (names.includes(name)) return topics.filter((each) => each.name === name)
+  if (names.length === 0)
+    throw wrongUsage(
+      '--topic names a topic of -b or --config, and there is none; describe it with --replicas and --topic-set',
+    )
+  const advice = didYouMean(similar(name, names)) || `; there are ${abridged(names, NAMES_SHOWN)}`
+  throw wrongUsage(printable(`the files have no topic ${name}${advice}`))
+}
+
+/** @throws {CommandError} with the place of the setting that is at fault */
+export function topicSetupOf(
+  cluster: ClusterDescription,
+  topic: TopicDescription | undefined,
+  { typed, clients }: Local,
+  { client, workMs }: SourceFlags,
+): TopicSetup {
+  let settings: TopicSetup['settings'] | undefined
+  try {
+    const part = topicPartOf(cluster, topic, typed)
+    const shape = { ...part.shape, ...(clients.version && { clientVersion: clients.version }) }
+    settings = {
+      settings: part.settings,
+      topicSettings: part.topicSettings,
+      producer: clients.producer,
+      consumer: clients.consumer,
+    }
+    const options: WhatIfSetup = {
+      onAllNodes: part.onAllNodes,
+      ...Object.fromEntries(Object.entries(shape).map(([name, { value }]) => [name, value])),
+      ...(client !== undefined && { client }),
+      ...(workMs !== undefined && { workMs }),
+      ...Object.fromEntries(Object.entries(settings).map(([name, each]) => [name, valuesOf(each)])),
+    }
+    checkOptions(options)
+    const ofClients = clients.unknowns.map(({ reason }) => reason)
+    const caveats = [...new Set([...part.caveats, ...clients.caveats, ...ofClients])]
+    return {
+      topic,
+      options,
+      setup: setupOf(options),
+      shape,
+      settings,
+      caveats,
+      gaps: [...part.gaps, ...clients.unknowns],
+    }
+  } catch (error) {
+    throw asPlacedError(error, settings)
+  }
+}
+
+/** Turns a `WhatIfError` into wrong usage that says where the setting is. */
+export function asPlacedError(error: unknown, settings: TopicSetup['settings'] | undefined): unknown {
+  if (!(error instanceof WhatIfError)) return error
+  const { part = 'settings', name = '' } = error.setting ?? {}
+  const given = settings?.[part][name]
+  if (given === undefined) return wrongUsage(printable(error.message))
+  if (isPlaceholder(given.value))
+    return refusal(given.at, `${name} ${PLACEHOLDER}; give its value with ${OPTION_OF[part]} ${name}=VALUE`)
+  const hint = literalHint(given.value)
+  return refusal(given.at, `${error.message}${hint === undefined ? '' : ` (${hint})`}`)
+}

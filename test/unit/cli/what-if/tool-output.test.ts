@@ -1,0 +1,78 @@
+import { expect, test } from 'vitest'
+import { readSetup, written } from './read-setup.ts'
+
+const topic = (name: string, configs: string, ...replicas: readonly string[]) =>
+  [
+    `Topic: ${name}\tTopicId: 8Pq1\tPartitionCount: ${replicas.length}\tReplicationFactor: 2\tConfigs: ${configs}`,
+    ...replicas.map(
+      (ids, at) =>
+        `\tTopic: ${name}\tPartition: ${at}\tLeader: ${ids[0]}\tReplicas: ${ids}\tIsr: ${ids}\tElr: \tLastKnownElr: `,
+    ),
+    '',
+  ].join('\n')
+const entry = (name: string, value: string, source = 'STATIC_BROKER_CONFIG') =>
+  `  ${name}=${value} sensitive=false synonyms={${source}:${name}=${value}}\n`
+const broker = (id: number, rack: string) =>
+  `All configs for broker ${id} are:\n${entry('broker.rack', rack)}${entry('process.roles', 'broker')}${entry('replica.lag.time.max.ms', '9000')}` +
+  `${entry('inter.broker.protocol.version', '3.8-IV0', 'DEFAULT_CONFIG')}  ssl.key.password=null sensitive=true synonyms={}\n`
+const ORDERS = topic('orders', 'min.insync.replicas=2,cleanup.policy=delete', '1,2', '3,4')
+const read = (text: string, flags = {}) => readSetup({ config: written({ 'described.txt': text }), ...flags })
+
+test('the outputs of both tools give the brokers, their racks and version, and the internal topics', async () => {
+  const config = written({
+    'topics.txt': `$ kafka-topics.sh --describe\n${ORDERS}${topic('__consumer_offsets', 'cleanup.policy=compact', '1', '4')}`,
+    'brokers.txt': broker(1, 'a') + broker(2, 'b') + broker(3, 'c') + broker(4, 'c'),
+  })
+  const { shape, options, cluster, replicas, open } = await readSetup({ config, controllers: 3 })
+  expect(shape).toMatchObject({ brokers: 4, racks: 3, replicaRacks: 1, partitions: 2, replicas: 2 })
+  expect([options.kafkaVersion, cluster.ofTopic('min.insync.replicas'), replicas.offsets.length]).toEqual([
+    '3.8',
+    '2',
+    1,
+  ])
+  expect(options.replicasIn).toEqual({ topic: ['c', 'c'], offsets: ['a'] })
+  expect(cluster.simulated).toEqual({ 'replica.lag.time.max.ms': '9000' })
+  expect(open).toEqual([])
+})
+
+test('what a description of topics does not show is a gap', async () => {
+  const { open } = await read(ORDERS.replace('Isr: 3,4', 'Isr: 3').replaceAll('\t', '    '))
+  expect(open.map((reason) => reason.split(/ \(|[.,]/)[0])).toEqual([
+    'Not read: the settings of the brokers',
+    'Not read: the controllers',
+    'Not read: the version of Kafka',
+    'Some replicas are out of sync now',
+  ])
+})
+
+test('the format of old tools is read, and a value may have commas', async () => {
+  const { cluster, shape } = await read(
+    'Topic:orders\tPartitionCount:1\tReplicationFactor:2\tConfigs:\n\tTopic: orders\tPartition: 0\tLeader: 1\tReplicas: 1,2\tIsr: 2,1\n' +
+      "Configs for topic 'orders' are cleanup.policy=compact,delete,min.insync.replicas=2\n",
+  )
+  expect([shape.replicas, ...['cleanup.policy', 'min.insync.replicas'].map(cluster.ofTopic)]).toEqual([
+    2,
+    'compact,delete',
+    '2',
+  ])
+})
+
+test("a dynamic default wins over a broker's file, and --set over both", async () => {
+  const config = written({
+    'dynamic.txt': `Default configs for brokers in the cluster are:\n${entry('min.insync.replicas', '1', 'DYNAMIC_DEFAULT_BROKER_CONFIG')}`,
+    'server.properties': 'min.insync.replicas=2\n',
+  })
+  expect((await readSetup({ config })).cluster.ofTopic('min.insync.replicas')).toBe('1')
+  expect(
+    (await readSetup({ config, set: { 'min.insync.replicas': '3' } })).cluster.ofTopic('min.insync.replicas'),
+  ).toBe('3')
+})
+
+test.for<[string, RegExp]>([
+  [ORDERS.replace(/^.*\n/, ''), /line 1: this line is cut, wrapped, or lacks its heading/],
+  [ORDERS.replace('min.insync', 'min.in\nsync'), /line 2: this line is neither a topic nor a partition/],
+  [ORDERS + ORDERS, /line 4: the topic orders is also in/],
+  [`Dynamic configs for topic orders are:\n${entry('retention.ms', '-1')}`, /only the settings of orders are known/],
+])('an output that is not whole is refused (%#)', async ([text, message]) => {
+  await expect(read(text)).rejects.toThrow(message)
+})
