@@ -1,17 +1,14 @@
 /**
  * The six bugs of the sample services are found and shrunk with default options, and the correct services pass.
  *
- * Each campaign runs on one core. It needs the clients of `test/compatibility/clients`.
+ * Each campaign has one job, and its limit is in CPU time. It needs the clients of `test/compatibility/clients`.
  */
 
-import { spawnSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { integerIn } from '../../src/cli/option-values.ts'
 import { hasClients, serviceBugs, simulations } from '../../test/support/clients/sample-services.ts'
-import { keepFailedPlan } from '../../test/support/processes/failed-plans.ts'
 import { INSTALL } from '../../test/support/processes/npm-clients.ts'
-import { newFolder, root } from '../../test/support/processes/packed.ts'
+import { campaign } from '../../test/support/processes/postgres.ts'
 import { print, program, skip } from '../runner/program.ts'
 
 const FOUND_MS_MAX = 20_000
@@ -23,31 +20,25 @@ const { seeds, from } = program('applications', 'Runs the sample services in the
   .parse()
   .opts<{ readonly seeds: number; readonly from: number }>()
 if (!hasClients) skip(`It needs the clients: ${INSTALL}.`)
-const { folder, remove } = newFolder()
-process.on('exit', remove)
 
 for (const [service, bug, check] of serviceBugs) {
-  const { seeds: tried, wallMs, violations, shrunk } = campaign(service, bug, [])
-  const isOk = violations[0]?.invariant === check && wallMs <= FOUND_MS_MAX && shrunk.after.faults <= FAULTS_MAX
+  const { cpuMs, result } = await run(service, bug, [])
+  const { seeds: tried, violations, shrunk } = result
+  const isOk = violations[0]?.invariant === check && cpuMs <= FOUND_MS_MAX && shrunk.after.faults <= FAULTS_MAX
   const found = shrunk === null ? 'not found' : `${violations[0].invariant}, ${shrunk.after.faults} faults`
-  conclude(isOk, `${service}, ${bug}: ${found} after ${tried} seeds and ${(wallMs / 1000).toFixed(1)} s`)
+  conclude(isOk, `${service}, ${bug}: ${found} after ${tried} seeds and ${(cpuMs / 1000).toFixed(1)} CPU s`)
 }
 for (const service of new Set(serviceBugs.map(([name]) => name))) {
-  const { wallMs, causes } = campaign(service, '', [`--seeds=${seeds}`])
-  conclude(causes.length === 0, `${service}, correct: ${seeds} seeds, ${((1000 * seeds) / wallMs).toFixed(1)} runs/s`)
-  for (const { message, seeds: failed } of causes) print(`  ${message}: seeds ${failed.join(', ')}`)
+  const { cpuMs, result } = await run(service, '', [`--seeds=${seeds}`])
+  const rate = ((1000 * seeds) / cpuMs).toFixed(1)
+  conclude(result.causes.length === 0, `${service}, correct: ${seeds} seeds, ${rate} runs per CPU second`)
+  for (const { message, seeds: failed } of result.causes) print(`  ${message}: seeds ${failed.join(', ')}`)
 }
 
-function campaign(service: string, bug: string, options: readonly string[]) {
-  const args = ['chaos', `--app=${service}.sim.mjs`, '--jobs=1', `--from=${from}`, `--report=${folder}`, ...options]
-  const env = { ...process.env, BUG: bug }
-  const { status, stderr } = spawnSync(process.execPath, [join(root, 'bin/samsa.js'), ...args], {
-    cwd: simulations,
-    env,
-  })
-  if (![0, 10, 11].includes(status!)) throw new Error(`the campaign of ${service} did not finish: ${stderr}`)
-  if (status !== 0) keepFailedPlan(folder, service, bug)
-  return JSON.parse(readFileSync(join(folder, 'result.json'), 'utf8'))
+async function run(service: string, BUG: string, flags: readonly string[]) {
+  const ended = await campaign(join(simulations, `${service}.sim.mjs`), [`--seed=${from}`, ...flags], { BUG })
+  if (ended.code === 0 || ended.code === 10 || ended.code === 11) return ended
+  throw new Error(`the campaign of ${service} did not finish: ${ended.output}`)
 }
 
 function conclude(isOk: boolean, line: string): void {
