@@ -3,7 +3,7 @@
  * duplicate in every run, with the message that the page shows. With the page's remedy it passes.
  */
 
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { amount } from '../../support/amount.ts'
@@ -37,9 +37,12 @@ async function run(name: string, program: string, times: number) {
   writeFileSync(join(folder, `${name}.ts`), program)
   const runs = Array.from({ length: times }, (_, run) => `import './${name}.ts?run=${run}'\n`)
   writeFileSync(join(folder, `${name}.test.ts`), runs.join(''))
-  const args = [join(folder, 'node_modules', 'vitest', 'vitest.mjs'), 'run', '--reporter=json', `${name}.test.ts`]
-  const said = await printed(process.execPath, args, folder).catch((error: { stdout: string }) => error.stdout)
-  const { testResults } = JSON.parse(said) as Report
+  const report = join(folder, `${name}.json`)
+  const vitest = [join(folder, 'node_modules', 'vitest', 'vitest.mjs'), 'run', `${name}.test.ts`]
+  await printed(process.execPath, [...vitest, '--reporter=json', `--outputFile=${report}`], folder).catch((error) => {
+    if (!existsSync(report)) throw error
+  })
+  const { testResults } = JSON.parse(readFileSync(report, 'utf8')) as Report
   return testResults.flatMap(({ assertionResults }) => assertionResults)
 }
 
