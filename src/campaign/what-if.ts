@@ -16,11 +16,12 @@ const JOBS_USUAL_MAX = 4
 export async function whatIf(options: WhatIfOptions = {}): Promise<WhatIfResult> {
   checkOptions(options)
   const { jobs = Math.min(availableParallelism(), JOBS_USUAL_MAX), remedy = true, onProgress, ...rest } = options
-  const { kinds, without, upTo, incident, ...given } = rest
+  const { kinds, without, upTo, incident, decides, ...given } = rest
   const scope = {
     ...(kinds && { kinds }),
     ...(without && { without }),
     ...(upTo && { upTo }),
+    ...(decides && { decides }),
     ...(incident !== undefined && { incident }),
   }
   const { setupOf } = await import('../what-if/setup.ts')

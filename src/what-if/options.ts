@@ -1,5 +1,6 @@
 /** The options of `whatIf`, and the error for those that cannot be used. */
 
+import { questions } from '../sim/plan/what-if.ts'
 import { anyText, integer, listOf, mapOf, must, object, oneOf, problemOf, trueOrFalse } from '../world/checks.ts'
 import { levels } from './levels.ts'
 import { incidentKinds, type Scope } from './scope.ts'
@@ -125,6 +126,7 @@ const shape = object(
     without: kinds,
     upTo: oneOf(...levels),
     incident: anyText,
+    decides: listOf(oneOf(...questions), SETTINGS_MAX),
     remedy: trueOrFalse,
     client: oneOf(...clientNames),
     kafkaVersion: version,

@@ -1,5 +1,6 @@
 /** The kinds of incidents, and which of the incidents a search tries. */
 
+import type { Question } from '../sim/plan/what-if.ts'
 import type { Level } from './levels.ts'
 
 export const incidentKinds = [
@@ -43,6 +44,8 @@ export interface Scope {
   readonly upTo?: Level
   /** Only the incident with this id, such as `kill:leader`. The result's `tried` has the ids. */
   readonly incident?: string
+  /** These questions are decided for every pair of failures, even if a milder incident has their harm. Default: none. */
+  readonly decides?: readonly Question[]
 }
 
 export function includesKind({ kinds = incidentKinds, without = [] }: Scope, kind: IncidentKind): boolean {

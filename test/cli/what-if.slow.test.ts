@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { startCluster } from '../../src/cluster/start-cluster.ts'
 import { askedIn } from '../../src/what-if/report/incident-link.ts'
 import type { WhatIfResult } from '../../src/what-if/result.ts'
@@ -119,6 +119,27 @@ test('a limit is undecided if a setting that is not modelled may hide its harm',
   expect(stdout).not.toContain('PASSED')
   expect(read('undecided.xml')).toContain('tests="7" failures="0" errors="1"')
   expect(code).toBe(1)
+})
+
+describe('a policy for the outage of a zone', { timeout: 600_000 }, () => {
+  const RULE = "a zone's outage or a rolling restart stops writes for less than a minute"
+  const gate = (...more: string[]) => {
+    const rule = `{ name: "${RULE}", kinds: [rack-outage, rolling-restart], longestPause: { writes: 1m } }`
+    writeFileSync(path('policy.yaml'), `rules: [${rule}]`)
+    const textbook = ['--replicas', '3', '--set', 'min.insync.replicas=2', '--broker-racks', 'a,b,c']
+    return run('what-if', ...textbook, '--policy', 'policy.yaml', '--no-remedy', ...more)
+  }
+
+  test('holds for the textbook setup', async () => {
+    expect(await gate()).toMatchObject({ code: 0, stdout: expect.stringContaining(`holds: ${RULE}`) })
+  })
+
+  test('is violated if two controllers share a zone, unless a saved result has that', async () => {
+    const { code, stdout } = await gate('--controller-racks', 'a,a,b', '--json', 'known.json', '--junit', 'policy.xml')
+    expect(stdout).toContain('writes stop if rack a (with 2 of the 3 controllers) loses its power')
+    expect([code, read('policy.xml')]).toEqual([10, expect.stringContaining('tests="1" failures="1"')])
+    expect(await gate('--controller-racks', 'a,a,b', '--baseline', 'known.json')).toMatchObject({ code: 0 })
+  })
 })
 
 test("a compose file and Spring's configuration are shown and searched, and their passwords are not", {

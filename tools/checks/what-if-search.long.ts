@@ -48,8 +48,7 @@ async function harmIn(
   let trial = await attempt(setup, incident, seeded)
   const stalled = asked.filter((each) => trial?.effects?.suspected.includes(each) && !trial.harms.includes(each))
   // The level only decides whether a pause is measured.
-  if (stalled.length > 0)
-    trial = await prolong({ ...trial!, incident: { ...incident, level: 'two' } }, stalled, setup, seeded)
+  if (stalled.length > 0) trial = await prolong(trial!, stalled, { setup, run: seeded, isMeasured: false })
   if (trial === undefined) return undefined
   totals.plans++
   if (trial.undecided !== null) totals.undecided++

@@ -53,6 +53,7 @@ export function addWhatIf(program: Command, done: (code: ExitCode) => void): voi
     .addOption(
       new Option('--show-setup', 'print what was read, and from where, without a search').conflicts([
         'failOn',
+        'policy',
         'json',
         'junit',
         'report',
@@ -63,6 +64,15 @@ export function addWhatIf(program: Command, done: (code: ExitCode) => void): voi
       'exit with 10 if that happens at that level or below, such as lost:two',
       failOn,
     )
+    .addOption(
+      new Option('--policy <file>', 'exit with 10 if a rule in this YAML file is violated').conflicts([
+        'failOn',
+        'kinds',
+        'without',
+        'incident',
+      ]),
+    )
+    .option('--baseline <file>', 'with --policy: fail only on what is new against this result of --json')
     .option('--kinds <kind,…>', 'try only incidents of these kinds, such as rack-outage,rolling-restart', kindsIn)
     .option('--without <kind,…>', 'try no incident of these kinds, such as partial-cut', kindsIn)
     .option('--incident <id>', 'try only this incident, such as kill:leader; the report lists the ids')

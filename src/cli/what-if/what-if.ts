@@ -14,10 +14,14 @@ import { printable } from '../../render/printable.ts'
 import { type Case, isProblem, verdictLine, verdictOf } from '../../search/result.ts'
 import { type Question, questions } from '../../sim/plan/what-if.ts'
 import type { WhatIfOptions } from '../../what-if/options.ts'
+import { judge } from '../../what-if/policy/judge.ts'
+import { scopeOf } from '../../what-if/policy/policy.ts'
 import { casesOf, type FailOn, whatIfResult } from '../../what-if/report/gate.ts'
-import { resultPage } from '../../what-if/report/page.ts'
+import { type JudgedResult, resultPage } from '../../what-if/report/page.ts'
+import { policyCases, policyLines } from '../../what-if/report/policy-cases.ts'
 import { type FindingPlaces, resultText } from '../../what-if/report/text.ts'
 import type { WhatIfResult } from '../../what-if/result.ts'
+import type { Scope } from '../../what-if/scope.ts'
 import { wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
 import { prepareOutputs } from '../outputs/prepare-outputs.ts'
@@ -25,6 +29,7 @@ import { print } from '../process/standard-output.ts'
 import { startDisplay } from '../search/progress.ts'
 import { type Publication, publish } from '../search/publish.ts'
 import { gatherCluster, gatherLocal, type SourceFlags } from './gathered.ts'
+import { readGate } from './policy-file.ts'
 import { shownCommand } from './shown-command.ts'
 import { setupText } from './shown-setup.ts'
 import { asPlacedError, chosenTopics, type TopicSetup, topicSetupOf } from './topic-setup.ts'
@@ -32,6 +37,8 @@ import { asPlacedError, chosenTopics, type TopicSetup, topicSetupOf } from './to
 export interface WhatIfFlags extends SourceFlags, Pick<WhatIfOptions, (typeof OF_SEARCH)[number]> {
   readonly showSetup?: boolean
   readonly failOn?: FailOn
+  readonly policy?: string
+  readonly baseline?: string
   readonly json?: string
   readonly junit?: string
   readonly report?: string
@@ -48,11 +55,12 @@ const findingPage = (question: Question): string => `${question}.html`
 export async function whatIfCommand(flags: WhatIfFlags): Promise<ExitCode> {
   const { json, junit, report, failOn = {} } = flags
   const local = gatherLocal(flags)
+  const gate = readGate(flags)
   const reportParts = [
     INCIDENT_PAGE,
     ...questions.flatMap((question) => [findingPlanFile(question), findingPage(question)]),
   ]
-  const expected = { defaultReport: DEFAULT_REPORT, reportParts, inputs: local.files }
+  const expected = { defaultReport: DEFAULT_REPORT, reportParts, inputs: [...local.files, ...(gate?.files ?? [])] }
   const outputs = flags.showSetup ? undefined : prepareOutputs({ json, junit, report }, expected)
   const cluster = await gatherCluster(flags, local)
   const topics = chosenTopics(cluster, flags.topic)
@@ -69,7 +77,7 @@ export async function whatIfCommand(flags: WhatIfFlags): Promise<ExitCode> {
     return ExitCode.ok
   }
   const startedMs = performance.now()
-  const found = await search(read, flags)
+  const found = await search(read, flags, gate && scopeOf(gate.policy.rules))
   const result = { ...found, caveats: [...read.caveats, ...found.caveats], gaps: [...read.gaps, ...found.gaps] }
 
   const folder = report ?? DEFAULT_REPORT
@@ -78,16 +86,18 @@ export async function whatIfCommand(flags: WhatIfFlags): Promise<ExitCode> {
     page: isLabBuilt() ? (question) => join(folder, findingPage(question)) : undefined,
     incidentPage: isLabBuilt() ? join(folder, INCIDENT_PAGE) : undefined,
   }
-  const cases = casesOf(result, failOn, places)
+  const policy = gate && judge(gate.policy, [{ topics: [read.topic?.name ?? null], result }], gate.known)
+  const cases = policy === undefined ? casesOf(result, failOn, places) : policyCases(policy)
   const publication: Publication = {
     result: whatIfResult(result, cases, performance.now() - startedMs),
-    json: result,
+    json: { ...result, policy },
     defaultReport: DEFAULT_REPORT,
-    files: (stored) => filesOf(result, places, stored),
+    files: (stored) => filesOf({ ...result, policy }, places, stored),
     lines: ({ paths }) => [
       resultText(result, places),
       ...paths,
       ...(flags.failOn === undefined ? [] : gateLines(cases, failOn, result)),
+      ...(policy === undefined ? [] : policyLines(policy).map(printable)),
     ],
   }
   return await publish(publication, flags, outputs)
@@ -108,7 +118,7 @@ function gateLines(cases: readonly Case[], failOn: FailOn, { settings }: WhatIfR
 }
 
 /** @throws {CommandError} with the place of the setting that is at fault */
-async function search({ options, settings }: TopicSetup, flags: WhatIfFlags): Promise<WhatIfResult> {
+async function search({ options, settings }: TopicSetup, flags: WhatIfFlags, scope: Scope = {}): Promise<WhatIfResult> {
   const total = USUAL_RUNS * (flags.remedy === false ? 1 : 2)
   let progress = { stage: 'healthy', runs: 0 }
   const text = () => `${counted(progress.runs, 'run')}; now: ${progress.stage}`
@@ -123,6 +133,7 @@ async function search({ options, settings }: TopicSetup, flags: WhatIfFlags): Pr
   try {
     return await whatIf({
       ...options,
+      ...scope,
       ...Object.fromEntries(OF_SEARCH.flatMap((name) => (flags[name] === undefined ? [] : [[name, flags[name]]]))),
       onProgress(now) {
         progress = now
@@ -138,7 +149,7 @@ async function search({ options, settings }: TopicSetup, flags: WhatIfFlags): Pr
 }
 
 /** The files of a question without a finding are removed, if an earlier report left them. */
-function filesOf(result: WhatIfResult, places: FindingPlaces, json: object): ReportFiles {
+function filesOf(result: JudgedResult, places: FindingPlaces, json: object): ReportFiles {
   const page = places.page && findingPage
   const ofFindings = questions.flatMap((question) => {
     const plan = result.answers[question].finding?.plan

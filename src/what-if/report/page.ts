@@ -4,8 +4,10 @@ import { escapeHtml } from '../../render/html.ts'
 import { folded, pageFrame } from '../../render/page-frame.ts'
 import { isStop, type Question, questions } from '../../sim/plan/what-if.ts'
 import { partWords, type WhatIfSetup } from '../options.ts'
+import type { PolicyResult } from '../policy/judge.ts'
 import type { KindAnswer, Tried, WhatIfResult } from '../result.ts'
 import { fragmentOf } from './incident-link.ts'
+import { policyLines } from './policy-cases.ts'
 import type { FindingPlaces } from './text.ts'
 import {
   adviceLines,
@@ -20,8 +22,11 @@ import {
 
 const STYLE = 'td a { color: inherit; } td code { display: block; color: var(--soft); overflow-wrap: normal; }'
 
+/** A result, and what a policy says of it. */
+export type JudgedResult = WhatIfResult & { readonly policy?: PolicyResult | undefined }
+
 /** The other pages are given relative to this one. `command` has made it, and has no secret. */
-export function resultPage(result: WhatIfResult, places: FindingPlaces, command: string): string {
+export function resultPage(result: JudgedResult, places: FindingPlaces, command: string): string {
   const { replayCommand, page, incidentPage } = places
   const [change, ...effects] = result.remedy === null ? [] : remedyLines(result, result.remedy)
   const stories = questions.map((question) => {
@@ -47,6 +52,9 @@ export function resultPage(result: WhatIfResult, places: FindingPlaces, command:
       `<p class="soft">${escapeHtml(setupLine(result))}</p>`,
       table(['question', 'answer', 'mildest incident'], answers),
       ...warningLines(result).map((line) => `<p class="warning">${escapeHtml(line)}</p>`),
+      result.policy === undefined
+        ? ''
+        : `<h2>Policy</h2><pre tabindex="0">${escapeHtml(policyLines(result.policy).join('\n'))}</pre>`,
       change === undefined ? '' : `<h2>Remedy</h2><p>${escapeHtml(change)}</p>${list(effects)}`,
       ...adviceLines(result).map((line) => `<p>${escapeHtml(line)}</p>`),
       '<h2>Findings</h2>',

@@ -35,17 +35,18 @@ export interface Trial extends Pick<Tried, 'harms' | 'undecided'> {
 export async function search(setup: Setup, run: RunPlan, scope: Scope = {}): Promise<readonly Trial[]> {
   const steady = (await attempt(setup, steadyLoad, run))!
   const incidents = within(scope, allIncidents(setup, steady), setup).filter((each) => each !== steadyLoad)
+  const { decides = [] } = scope
   let trials: readonly Trial[] = [steady]
   for (const level of levels) {
     const isFound = (question: Question): boolean => firstWith(question, trials) !== undefined
     // Each kind of single failure has an answer of its own.
-    if (level === 'two' && scope.incident === undefined && questions.every(isFound)) continue
+    if (level === 'two' && scope.incident === undefined && decides.length === 0 && questions.every(isFound)) continue
     const tried = await Promise.all(
       incidents.filter((each) => each.level === level).map((each) => attempt(setup, each, run)),
     )
     const happened = tried.filter((trial) => trial !== undefined)
     const open = stops.filter((stop) => !isFound(stop))
-    trials = [...trials, ...(await withStops(happened, open, setup, run))]
+    trials = [...trials, ...(await withStops(happened, { open, decides }, setup, run))]
   }
   if (scope.incident !== undefined && trials.at(-1)!.incident.id !== scope.incident)
     throw new WhatIfError(`with these settings, the incident ${scope.incident} has no occasion to happen`)
@@ -99,40 +100,49 @@ export function firstWith(question: Question, trials: readonly Trial[]): Trial |
 
 /**
  * Prolongs the incidents that stall, until each of the `open` questions has a stop. The other stalls after a single failure are
- * decided too, because the length of an incident must not pass for a pause.
+ * decided too, because the length of an incident must not pass for a pause. So are all stalls of the questions in `decides`.
  */
 async function withStops(
   trials: readonly Trial[],
-  open: readonly Question[],
+  { open, decides }: Record<'open' | 'decides', readonly Question[]>,
   setup: Setup,
   run: RunPlan,
 ): Promise<readonly Trial[]> {
   const stallsOf = ({ effects, harms }: Trial) => effects?.suspected.filter((stop) => !harms.includes(stop)) ?? []
-  const isSingle = ({ incident }: Trial): boolean => incident.level !== 'two'
+  const isInFull = (trial: Trial): boolean =>
+    trial.incident.level !== 'two' || stallsOf(trial).some((stop) => decides.includes(stop))
+  const decide = (trial: Trial, stalled: readonly Question[], isQuick: boolean): Promise<Trial> => {
+    const isMeasured = isWithin(trial.incident.level, 'one') || stalled.some((stop) => decides.includes(stop))
+    return prolong(trial, stalled, { setup, run, isQuick, isMeasured })
+  }
   const decided = new Map<Trial, Trial>()
   for (const trial of trials) {
     const soFar = trials.map((each) => decided.get(each) ?? each)
     const first = stallsOf(trial).filter(
       (stop) => open.includes(stop) && !firstWith(stop, soFar.slice(0, trials.indexOf(trial))),
     )
-    if (first.length > 0)
-      decided.set(trial, await prolong(trial, isSingle(trial) ? stallsOf(trial) : first, setup, run))
+    if (first.length > 0) decided.set(trial, await decide(trial, isInFull(trial) ? stallsOf(trial) : first, false))
   }
-  const needsMore = (trial: Trial): boolean => isSingle(trial) && stallsOf(trial).length > 0
+  const needsMore = (trial: Trial): boolean => isInFull(trial) && stallsOf(trial).length > 0
   return await Promise.all(
-    trials.map(
-      (trial) => decided.get(trial) ?? (needsMore(trial) ? prolong(trial, stallsOf(trial), setup, run, true) : trial),
-    ),
+    trials.map((trial) => decided.get(trial) ?? (needsMore(trial) ? decide(trial, stallsOf(trial), true) : trial)),
   )
 }
 
-/** Decides whether these stalls of a trial are stops. If `isQuick`, it is enough that they last through many refreshes. */
+interface Prolongation {
+  readonly setup: Setup
+  readonly run: RunPlan
+  /** Whether it is enough for a stop that a stall lasts through many refreshes. Default: false. */
+  readonly isQuick?: boolean
+  /** Whether a stall that is no stop is measured to its end. Default: up to the level `one`. */
+  readonly isMeasured?: boolean
+}
+
+/** Decides whether these stalls of a trial are stops. */
 export async function prolong(
   trial: Trial,
   stalled: readonly Question[],
-  setup: Setup,
-  run: RunPlan,
-  isQuick = false,
+  { setup, run, isQuick = false, isMeasured = isWithin(trial.incident.level, 'one') }: Prolongation,
 ): Promise<Trial> {
   const undecided = {
     questions: stalled,
@@ -141,10 +151,8 @@ export async function prolong(
   const eager = await attempt(setup, withEagerClients(trial.incident, setup), run)
   if (eager?.effects === undefined) return { ...trial, undecided }
   const isRefuted = (question: Question) => isStop(question) && eager.effects!.harms[question] === undefined
-  // Only the pauses of the milder levels are measured to their end.
-  const isMeasured =
-    isWithin(trial.incident.level, 'one') && stalled.some((stop) => trial.effects!.harms[stop] !== undefined)
-  if (stalled.every(isRefuted) && !isMeasured) return trial
+  const hasLasted = stalled.some((stop) => trial.effects!.harms[stop] !== undefined)
+  if (stalled.every(isRefuted) && !(isMeasured && hasLasted)) return trial
   const incident = prolonged(trial.incident, setup)
   if (isQuick && !stalled.some(isRefuted))
     return { ...trial, harms: [...trial.harms, ...stalled], prolonged: { incident, harms: stalled } }

@@ -36,6 +36,7 @@ function run(command: string, ...args: readonly string[]) {
 test('actionlint accepts the workflow', ({ skip }) => {
   if (actionlint === undefined) return skip('set SAMSA_ACTIONLINT to the path of actionlint')
   expect(run(actionlint, example('github-actions.yml'))).toEqual({ status: 0, output: '' })
+  expect(run(actionlint, example('what-if.yml'))).toEqual({ status: 0, output: '' })
   expect(run(actionlint, misspelt('github-actions.yml', 'matrix.shard', 'matrix.part')).output).toContain(
     '"part" is not defined',
   )

@@ -158,14 +158,16 @@ test('a consumer that commits by itself stops while the only replica of its offs
     consumer: { 'enable.auto.commit': false },
   })
   const restart = incidentsAt('routine', setup, 4).find(({ id }) => id === 'rolling-restart:coordinator')!
-  expect((await prolong((await attempt(setup, restart, run))!, ['readsStop'], setup, run)).harms).toContain('readsStop')
+  expect((await prolong((await attempt(setup, restart, run))!, ['readsStop'], { setup, run })).harms).toContain(
+    'readsStop',
+  )
 })
 
 test('one commit at the end of an outage does not hide a stop', async () => {
   const setup = setupOf({ ...base, ...transactional, settings: { 'min.insync.replicas': 2 } })
   const cut = incidentsAt('one', setup, 4).find(({ id }) => id === 'partial-cut:leader:followers')!
   const trial = (await attempt(setup, cut, run))!
-  expect((await prolong(trial, trial.effects!.suspected, setup, run)).harms).toContain('writesStop')
+  expect((await prolong(trial, trial.effects!.suspected, { setup, run })).harms).toContain('writesStop')
 })
 
 test('a producer with acks=0 finds the new leader, so a move only loses records', async () => {
