@@ -1,6 +1,6 @@
 /** Reads a user's YAML file. Each scalar except null stays the text that was written, so `1.10` and a long id keep their digits. */
 
-import { isMap, isScalar, LineCounter, type Node, parseDocument, type Scalar, visit, type YAMLMap } from 'yaml'
+import { isMap, isScalar, isSeq, LineCounter, type Node, parseDocument, type Scalar, visit, type YAMLMap } from 'yaml'
 import { secrets } from '../real/secrets/secrets.ts'
 import { printable } from '../render/printable.ts'
 import { messageOf } from '../world/message-of.ts'
@@ -11,7 +11,7 @@ interface YamlFile {
   readonly content: unknown
   /** The keys that occur again in their map. The last value wins. */
   readonly repeated: readonly { readonly name: string; readonly line: number }[]
-  /** The line of the last key of a path that the file has. Undefined if it lacks even the first. */
+  /** The line of the last key or index of a path that the file has. Undefined if it lacks even the first. */
   lineAt(path: readonly string[]): number | undefined
 }
 
@@ -67,6 +67,8 @@ export function readYamlFile(path: string, advice: string): YamlFile {
     },
   })
   const lineAt = (path: readonly string[], node: unknown = document.contents): number | undefined => {
+    const item = isSeq(node) ? (node.items[Number(path[0])] as Node | undefined) : undefined
+    if (item !== undefined) return lineAt(path.slice(1), item) ?? lineOf(item)
     const pair = isMap(node) ? node.items.find(({ key }) => isScalar(key) && key.source === path[0]) : undefined
     return pair && (lineAt(path.slice(1), pair.value) ?? lineOf(pair.key as Node))
   }

@@ -1,6 +1,5 @@
 /** Reads the files of `samsa what-if --policy` and `--baseline`. */
 
-import { yamlDocuments } from '../../project/yaml-documents.ts'
 import { questions } from '../../sim/plan/what-if.ts'
 import { levels } from '../../what-if/levels.ts'
 import type { KnownViolation } from '../../what-if/policy/judge.ts'
@@ -18,10 +17,12 @@ import {
   type ValueOf,
 } from '../../world/checks.ts'
 import { didYouMean, similar } from '../../world/nearest-name.ts'
+import type { JsonPath } from '../../world/problem.ts'
 import { wrongUsage } from '../command-error.ts'
 import { parseJson } from '../json-text.ts'
 import { timeIn } from '../option-values.ts'
 import { readTextFile } from '../text-file.ts'
+import { readYamlFile } from '../yaml-file.ts'
 import { lineOf, refusal } from './files/refusal.ts'
 
 const RULES_MAX = 100
@@ -76,15 +77,14 @@ export function readGate({
 
 /** @throws {CommandError} with the line that is at fault */
 function readPolicy(path: string): Policy {
-  const { contents, problem, repeatedLine, lineAt } = yamlDocuments(readTextFile(path, 'Give the path of a policy.'))
-  if (problem !== undefined) throw refusal(path, problem)
-  if (repeatedLine !== undefined) throw refusal(lineOf(path, repeatedLine), 'this key is there twice; keep one')
-  if (contents.length !== 1) throw refusal(path, 'a policy is one YAML document with "rules"')
-  const refuse = (at: readonly (string | number)[], text: string) =>
-    refusal(lineOf(path, lineAt(0, at.map(String))), text)
-  const wrong = problemOf(policyFields, contents[0], [], 'the policy')
+  const { content, repeated, lineAt } = readYamlFile(path, 'Give the path of a policy.')
+  const [twice] = repeated
+  if (twice !== undefined) throw refusal(lineOf(path, twice.line), `"${twice.name}" is there twice; keep one`)
+  if (content === null) throw refusal(path, 'the file is empty; a policy has a list of "rules"')
+  const refuse = (at: JsonPath, text: string) => refusal(lineOf(path, lineAt(at.map(String)) ?? 1), text)
+  const wrong = problemOf(policyFields, content, [], 'the policy')
   if (wrong !== undefined) throw refuse(wrong.at, wrong.problem)
-  const { rules: written, exempt = [] } = contents[0] as ValueOf<typeof policyFields>
+  const { rules: written, exempt = [] } = content as ValueOf<typeof policyFields>
   const rules = written.map(ruleOf)
   const names = rules.map(({ name }) => name)
   for (const [at, rule] of rules.entries()) {

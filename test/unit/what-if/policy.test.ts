@@ -155,11 +155,12 @@ describe('against a saved result', () => {
 })
 
 test.for([
-  ['', 'one YAML document'],
+  ['', 'the file is empty'],
+  ['rules:\n\t- name: a', 'indent with spaces'],
   ['rules: []', '"rules" is empty'],
   [ruled('never: [lots]'), /line 2: .*lost/],
   [ruled('never: [lost], kind: [kill]'), /line 2: .*kinds/],
-  [ruled('never: [lost], never: [skipped]'), 'line 2: this key is there twice'],
+  [ruled('never: [lost], never: [skipped]'), 'line 2: "never" is there twice'],
   [ruled('kinds: [kill]'), 'forbids nothing'],
   [ruled('longestPause: {}'), 'forbids nothing'],
   [ruled('longestPause: { writes: 60 }'), 'a time with its unit'],
