@@ -33,6 +33,9 @@ const WEIGHTS: readonly (readonly [RegExp, number])[] = [
   [/./, 0.5],
 ]
 
+/** The weight of a page's first section, which says what the whole page is about. */
+const INTRODUCTION = 1.5
+
 const OPTIONS: Options<Section> = {
   fields: ['page', 'heading', 'names', 'text'],
   storeFields: ['page', 'heading', 'text'],
@@ -40,7 +43,8 @@ const OPTIONS: Options<Section> = {
   tokenize: (text, field) => termsOf(text).filter((term) => field !== 'names' || isWholeName(term)),
   searchOptions: {
     boost: { page: 1.2, heading: 2, names: 2 },
-    boostDocument: (id: string) => WEIGHTS.find(([pages]) => pages.test(id))![1],
+    boostDocument: (id: string, _term, section) =>
+      WEIGHTS.find(([pages]) => pages.test(id))![1] * (section?.['heading'] === section?.['page'] ? INTRODUCTION : 1),
     boostTerm: (term) => (isWholeName(term) ? 4 : 1),
     // The last word may be unfinished.
     prefix: (_, index, terms) => index === terms.length - 1,
