@@ -54,14 +54,3 @@ export type DiskVerdict =
   | { readonly kind: 'crash'; readonly when: 'before' | 'during' | 'after'; readonly how: 'kill' | 'powerLoss' }
 
 export type DiskInjector = (operation: DiskOperation) => DiskVerdict | undefined
-
-/** Counts of injected faults. */
-export interface DiskCounters {
-  delays: number
-  stalls: number
-  errors: number
-  full: number
-  crashes: number
-  powerLosses: number
-  corruptions: number
-}

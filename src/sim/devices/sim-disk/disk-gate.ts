@@ -50,32 +50,29 @@ export class DiskGate {
    * The caller performs the partial write of `torn` and of a crash `during` an append.
    */
   admit(verdict: DiskVerdict, path: string): boolean {
-    const { counters, loop, node } = this.#disk
+    const { loop, node } = this.#disk
     loop.onDisturbance?.({ node, resource: 'disk', untilUs: loop.nowUs, ...effectOf(verdict) })
     switch (verdict.kind) {
       case 'delay':
       case 'stall':
-        counters.stalls++
         loop.pauseNode(node, loop.nowOf(this.incarnation) + verdict.us)
         loop.runsAhead(node)
         return true
       case 'error':
       case 'torn':
-        counters.errors++
         throw new DiskError('IO', path, `${path}: the disk reports an error`)
       case 'full':
-        counters.full++
         throw new DiskError('FULL', path, `${path}: no space is left on the disk`)
       case 'crash':
         if (verdict.when !== 'before') return true
-        this.#crash(verdict.how)
+        this.#disk.crash(verdict.how)
         return false
     }
   }
 
   /** Applies a verdict after a synchronous operation. */
   afterwards(verdict: DiskVerdict): void {
-    if (verdict.kind === 'crash' && verdict.when !== 'before') this.#crash(verdict.how)
+    if (verdict.kind === 'crash' && verdict.when !== 'before') this.#disk.crash(verdict.how)
   }
 
   /**
@@ -85,7 +82,7 @@ export class DiskGate {
   later(operation: AsyncOperation, complete: (failed: DiskError | undefined) => () => void): void {
     if (!this.incarnation.alive) return
     const { kind, path, bytes = 0, position, event, latencyUs, isOnClosedFile } = operation
-    const { loop, counters } = this.#disk
+    const { loop } = this.#disk
     if (isOnClosedFile) this.#disk.hashStart(kind, bytes)
     const verdict = isOnClosedFile ? undefined : this.#disk.ask(kind, path, bytes, position)
     if (verdict === undefined) {
@@ -93,14 +90,13 @@ export class DiskGate {
       return
     }
     if (verdict.kind === 'crash' && verdict.when === 'before') {
-      this.#crash(verdict.how)
+      this.#disk.crash(verdict.how)
       return
     }
     if (verdict.kind === 'stall') this.admit(verdict, path)
-    else if (verdict.kind === 'delay') counters.delays++
     if (verdict.kind === 'crash' && verdict.when === 'during') {
       // Other events fire while the operation is in progress, and it never completes.
-      loop.schedule(latencyUs >>> 1, event, this.incarnation, () => this.#crash(verdict.how))
+      loop.schedule(latencyUs >>> 1, event, this.incarnation, () => this.#disk.crash(verdict.how))
       return
     }
     const extraUs = verdict.kind === 'delay' ? verdict.us : 0
@@ -112,7 +108,7 @@ export class DiskGate {
     })
     loop.schedule(latencyUs + extraUs, event, this.incarnation, () => {
       const notify = complete(this.#failureOf(verdict, path))
-      if (verdict.kind === 'crash') this.#crash(verdict.how)
+      if (verdict.kind === 'crash') this.#disk.crash(verdict.how)
       else notify()
     })
   }
@@ -127,18 +123,9 @@ export class DiskGate {
   }
 
   #failureOf(verdict: DiskVerdict, path: string): DiskError | undefined {
-    if (verdict.kind === 'full') {
-      this.#disk.counters.full++
-      return new DiskError('FULL', path, `${path}: no space is left on the disk`)
-    }
+    if (verdict.kind === 'full') return new DiskError('FULL', path, `${path}: no space is left on the disk`)
     if (verdict.kind !== 'error' && verdict.kind !== 'torn') return undefined
-    this.#disk.counters.errors++
     return new DiskError('IO', path, `${path}: the disk reports an error`)
-  }
-
-  #crash(how: 'kill' | 'powerLoss'): void {
-    this.#disk.counters.crashes++
-    this.#disk.crash(how)
   }
 }
 

@@ -11,13 +11,7 @@ import { type EventLoop, NEVER } from '../../loop/event-loop.ts'
 import type { Incarnation } from '../incarnation.ts'
 import type { DirectoryInode, Entry, Inode } from './directory-inode.ts'
 import { DirectoryTree } from './directory-tree.ts'
-import {
-  type DiskCounters,
-  type DiskInjector,
-  type DiskOperationKind,
-  type DiskVerdict,
-  diskOperations,
-} from './disk-faults.ts'
+import { type DiskInjector, type DiskOperationKind, type DiskVerdict, diskOperations } from './disk-faults.ts'
 import { type DiskProfile, defaultDiskProfile } from './disk-profile.ts'
 import type { FileInode } from './file-inode.ts'
 import { contentsOf, type FileContents, losePower } from './power-loss.ts'
@@ -51,15 +45,7 @@ export class SimDisk {
   /** The total time for which a read was in progress. Reads that overlap count once. */
   readUs = 0
   #readingUntilUs = 0
-  readonly counters: DiskCounters = {
-    delays: 0,
-    stalls: 0,
-    errors: 0,
-    full: 0,
-    crashes: 0,
-    powerLosses: 0,
-    corruptions: 0,
-  }
+
   /** Called before every operation. The fault engine sets it. */
   injector: DiskInjector | undefined = undefined
   /** Called after a power loss. A recorded run sets it. */
@@ -184,7 +170,6 @@ export class SimDisk {
 
   /** Applies a power loss: unsynced data is kept, lost or torn. `item` (below 2^20) keys the draws. */
   powerLoss(item: number): void {
-    this.counters.powerLosses++
     this.#processEnded()
     const before = this.onPowerLoss && contentsOf(this.tree)
     losePower(this.tree, this.profile, { draws: this.draws, node: this.node, item })
@@ -214,7 +199,6 @@ export class SimDisk {
     const file = this.#find(path)
     if (file?.kind !== 'file' || position >= file.size) return false
     file.flip(position, 1 << bit)
-    this.counters.corruptions++
     this.loop.hash.note(position)
     return true
   }

@@ -61,7 +61,6 @@ export class SimFile implements DiskFile {
     const verdict = disk.ask('append', this.path, bytes)
     if (verdict !== undefined && !this.#admitAppend(verdict, parts, bytes)) return
     if (bytes > disk.freeBytes) {
-      disk.counters.full++
       const { loop, node } = this.#disk
       loop.onDisturbance?.({ node, resource: 'space', untilUs: loop.nowUs })
       throw new DiskError('FULL', this.path, `${this.path}: no space is left on the disk`)
@@ -182,8 +181,7 @@ export class SimFile implements DiskFile {
   }
 
   #noteError(): void {
-    const { counters, loop, node } = this.#disk
-    counters.errors++
+    const { loop, node } = this.#disk
     loop.onDisturbance?.({ node, resource: 'disk', untilUs: loop.nowUs, isFailure: true })
   }
 

@@ -58,10 +58,9 @@ export class Dial {
 
   /** Sends the first SYN. */
   start(): void {
-    const { loop, profile, injector, counters } = this.#wire
+    const { loop, profile, injector } = this.#wire
     const { from, to, connection, port } = this.#identity
     const { incarnation, target } = this.#options
-    counters.connects++
     const giveUp = (): void => this.#giveUp()
     this.endpoint.deadline = loop.schedule(profile.connectTimeoutUs, EventKind.closed, incarnation, giveUp)
     if (target === undefined) {
@@ -73,12 +72,9 @@ export class Dial {
       const lateUs = verdict.kind === 'blackhole' ? profile.connectTimeoutUs : 'us' in verdict ? verdict.us : 0
       loop.onDisturbance?.({ node: from, peer: to, resource: 'network', untilUs: loop.nowUs + lateUs })
     }
-    if (verdict?.kind === 'blackhole') {
-      counters.blackholes++
-    } else if (verdict?.kind === 'refuse') {
+    if (verdict?.kind === 'refuse') {
       loop.schedule(2 * this.#draws.latencyUs(), EventKind.network, nobody, () => this.#fail('REFUSED'))
-    } else {
-      if (verdict !== undefined) counters.delays++
+    } else if (verdict?.kind !== 'blackhole') {
       this.#sendSyn(target, loop.nowOf(incarnation) + (verdict?.us ?? 0))
     }
   }
@@ -127,12 +123,10 @@ export class Dial {
   #fail(code: 'REFUSED' | 'HOST_NOT_FOUND'): void {
     if (this.endpoint.gone) return
     const { host, port } = this.#options.address
-    this.#wire.counters.refused++
     this.endpoint.fail(code, code === 'REFUSED' ? `nothing is listening at ${host}:${port}` : `unknown host ${host}`)
   }
 
   #giveUp(): void {
-    this.#wire.counters.timedOut++
     this.endpoint.out.breakOff(this.#wire.loop.nowUs)
     this.endpoint.broken('TIMED_OUT', 'the connection attempt timed out')
   }

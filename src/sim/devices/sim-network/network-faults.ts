@@ -72,17 +72,3 @@ export interface FlowFilter {
   readonly from?: number
   readonly to?: number
 }
-
-/** Counts of traffic and injected faults. */
-export interface NetworkCounters {
-  connects: number
-  refused: number
-  timedOut: number
-  segments: number
-  splits: number
-  delays: number
-  stalls: number
-  resets: number
-  blackholes: number
-  partitions: number
-}

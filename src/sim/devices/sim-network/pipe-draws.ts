@@ -68,10 +68,9 @@ export class PipeDraws {
 
   /** The length of the next segment, of at most `most` bytes. */
   segmentBytes(most: number): number {
-    const { profile, counters } = this.#wire
+    const { profile } = this.#wire
     const ordinal = this.#splits++
     if (most === 1 || !this.#split.chance(profile.splitPerMillion, ordinal)) return most
-    counters.splits++
     return 1 + this.#cut.below(most - 1, ordinal)
   }
 

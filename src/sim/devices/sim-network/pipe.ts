@@ -165,8 +165,7 @@ export class Pipe implements Flow {
 
   /** Resets both directions of the connection. */
   cut(): void {
-    const { loop, counters } = this.#wire
-    counters.resets++
+    const { loop } = this.#wire
     loop.onDisturbance?.({ node: this.from, peer: this.to, resource: 'network', untilUs: loop.nowUs })
     this.breakOff(loop.nowUs)
     this.opposite.breakOff(loop.nowUs)
@@ -244,7 +243,6 @@ export class Pipe implements Flow {
     this.#buffer.launch(kind, count, departUs, departUs + this.#draws.latencyUs() + lateUs)
     if (lateUs > 0) this.#disturbed(this.#buffer.lastArriveUs)
     this.#delayUs = 0
-    this.#wire.counters.segments++
     this.#sendTimeout.watch()
   }
 
@@ -306,16 +304,13 @@ export class Pipe implements Flow {
 
   /** Returns false if the bytes are lost. `endByte` is the stream position just after them. */
   #apply(verdict: SegmentVerdict, endByte: number): boolean {
-    const { counters } = this.#wire
     if (verdict.kind === 'delay') {
-      counters.delays++
       this.#delayUs += verdict.us
       if (verdict.resetsSender === true) {
         this.opposite.breakOff(this.#wire.loop.nowUs)
         this.#resetAfterBytes = Math.min(this.#resetAfterBytes, endByte)
       }
     } else if (verdict.kind === 'stall') {
-      counters.stalls++
       this.hold(verdict.untilUs)
     } else if (verdict.kind === 'resetAfter' || verdict.kind === 'torn') {
       this.#resetAfterBytes = Math.min(this.#resetAfterBytes, endByte)

@@ -45,14 +45,13 @@ export class SendTimeout {
 
   #giveUp(): void {
     this.#end = undefined
-    const { loop, profile, counters } = this.#wire
+    const { loop, profile } = this.#wire
     const oldestUs = this.#pipe.oldestDepartUs
     if (oldestUs === undefined || this.#pipe.sender.gone || this.#pipe.heldUntilUs <= loop.nowUs) return
     if (oldestUs + profile.giveUpUs > loop.nowUs) {
       this.watch()
       return
     }
-    counters.timedOut++
     this.#pipe.abandon()
     this.#pipe.sender.broken('TIMED_OUT', 'the peer has not acknowledged any data for too long')
   }

@@ -15,7 +15,7 @@ import type { Incarnation } from '../incarnation.ts'
 import { Dial } from './dial.ts'
 import type { Endpoint, EndpointWire } from './endpoint.ts'
 import { Host, isOwnName } from './host.ts'
-import type { FlowFilter, NetworkCounters, NetworkInjector } from './network-faults.ts'
+import type { FlowFilter, NetworkInjector } from './network-faults.ts'
 import { defaultNetworkProfile, type NetworkProfile } from './network-profile.ts'
 import type { Pipe } from './pipe.ts'
 import { NODES_MAX } from './pipe-draws.ts'
@@ -30,18 +30,7 @@ export class SimNetwork implements EndpointWire {
   readonly loop: EventLoop
   readonly draws: KeyedDraws
   readonly profile: NetworkProfile
-  readonly counters: NetworkCounters = {
-    connects: 0,
-    refused: 0,
-    timedOut: 0,
-    segments: 0,
-    splits: 0,
-    delays: 0,
-    stalls: 0,
-    resets: 0,
-    blackholes: 0,
-    partitions: 0,
-  }
+
   /** Called for every attempt, send and segment. The fault engine sets it. */
   injector: NetworkInjector | undefined = undefined
   isHealed = false
@@ -118,7 +107,6 @@ export class SimNetwork implements EndpointWire {
   stall(filter: FlowFilter, untilUs: number): number {
     const affected = [...this.#pipes()].filter((pipe) => matches(filter, pipe))
     for (const pipe of affected) pipe.hold(untilUs)
-    this.counters.stalls += affected.length
     return affected.length
   }
 
@@ -126,14 +114,12 @@ export class SimNetwork implements EndpointWire {
   partition(a: number, b: number, direction: PartitionDirection, untilUs: number): void {
     if (direction !== 'bToA') this.#block(a, b, ALL_PORTS, untilUs)
     if (direction !== 'aToB') this.#block(b, a, ALL_PORTS, untilUs)
-    this.counters.partitions++
   }
 
   /** Like a partition in both directions, but only for the connections to listeners on this port. */
   blockPort(a: number, b: number, port: number, untilUs: number): void {
     this.#block(a, b, port, untilUs)
     this.#block(b, a, port, untilUs)
-    this.counters.partitions++
   }
 
   /**

@@ -4,14 +4,13 @@ import type { NetworkErrorCode } from '../../../world/network.ts'
 import type { KeyedDraws } from '../../draws/keyed-draws.ts'
 import type { EventLoop } from '../../loop/event-loop.ts'
 import type { Incarnation } from '../incarnation.ts'
-import type { NetworkCounters, NetworkInjector } from './network-faults.ts'
+import type { NetworkInjector } from './network-faults.ts'
 import type { NetworkProfile } from './network-profile.ts'
 
 export interface Wire {
   readonly loop: EventLoop
   readonly draws: KeyedDraws
   readonly profile: NetworkProfile
-  readonly counters: NetworkCounters
   readonly injector: NetworkInjector | undefined
   /** True once random packet loss has ended. */
   readonly isHealed: boolean

@@ -271,13 +271,6 @@ describe('verdicts', () => {
       [['closed TIMED_OUT'], 31],
     ])
   })
-
-  test('are counted', () => {
-    const { machines, client } = judged({ onSegment: () => ({ kind: 'delay', us: 1 }) })
-    client.say('x')
-    run(machines)
-    expect(machines.network.counters).toMatchObject({ connects: 1, delays: 1, resets: 0 })
-  })
 })
 
 describe('a network that loses bytes', () => {
