@@ -28,21 +28,17 @@ export async function whatIf(options: WhatIfOptions = {}): Promise<WhatIfResult>
   const { resultOf } = await import('../what-if/answers.ts')
   const { openWorkPool, simulatorIn } = await import('./workers/open-work-pool.ts')
   const setup = setupOf(given)
-  const pool = openWorkPool(jobs)
+  await using pool = openWorkPool(jobs)
   const simulator = simulatorIn(pool)
   let runs = 0
-  try {
-    return await resultOf(
-      setup,
-      { remedy, samsaVersion: packageVersion(), scope },
-      async (plan, stage, record = false) => {
-        const result = await simulator.run(plan, { record })
-        runs++
-        onProgress?.({ stage, runs })
-        return result
-      },
-    )
-  } finally {
-    await pool.close()
-  }
+  return await resultOf(
+    setup,
+    { remedy, samsaVersion: packageVersion(), scope },
+    async (plan, stage, record = false) => {
+      const result = await simulator.run(plan, { record })
+      runs++
+      onProgress?.({ stage, runs })
+      return result
+    },
+  )
 }

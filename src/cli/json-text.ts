@@ -4,6 +4,7 @@
  */
 
 import { type JSONVisitor, printParseErrorCode, visit } from 'jsonc-parser'
+import { unlessThrown } from '../world/caught.ts'
 import type { JsonPath } from '../world/problem.ts'
 
 export type ParsedJson = { readonly value: unknown } | { readonly problem: string }
@@ -143,9 +144,5 @@ function firstStop(text: string): Stop | undefined {
 
 /** The visitor is recursive, so it ends early in a text with thousands of levels. */
 function walk(text: string, visitor: JSONVisitor): void {
-  try {
-    visit(text, visitor, { disallowComments: true })
-  } catch (error) {
-    if (!(error instanceof RangeError)) throw error
-  }
+  unlessThrown(RangeError, () => visit(text, visitor, { disallowComments: true }))
 }

@@ -20,8 +20,7 @@ import { errorCode } from '../protocol/errors.ts'
 import type { Decoded, Message } from '../protocol/schema.ts'
 import { checkedOptions } from '../world/checked-options.ts'
 import type { FieldKinds } from '../world/field-problem.ts'
-import { promised } from '../world/promises.ts'
-import { type ApiCall, callApi } from './api-call.ts'
+import { type ApiCall, askApi } from './api-call.ts'
 import { afterIndefinite, amongOthers, failureOfCode, type Outcome } from './outcomes.ts'
 import type { Services } from './services.ts'
 
@@ -132,17 +131,14 @@ function call<Request extends Message, Response extends Message, Value>(
 ): Promise<Outcome<Value>> {
   const isFinal = (response: Decoded<Response>): boolean =>
     resultsOf(response).every((result) => result.errorCode !== errorCode.NOT_CONTROLLER)
-  return promised(services.world.promises, (done) =>
-    callApi(services, { api, body, isFinal }, (failure, response, isUnknown) => {
-      if (response === undefined) return done(undefined, failure!)
-      const results = resultsOf(response)
-      const at = results.findIndex((result) => result.errorCode !== errorCode.NONE)
-      if (at < 0) return done(undefined, { kind: 'ok', value: readValue(response) })
-      const refused = failureOfCode(results[at]!.errorCode, what(at), results[at]!.errorMessage)
-      const codes = results.map((result) => result.errorCode)
-      done(undefined, isUnknown ? afterIndefinite(refused) : amongOthers(refused, codes))
-    }),
-  )
+  return askApi(services, { api, body, isFinal }, (response, isUnknown) => {
+    const results = resultsOf(response)
+    const at = results.findIndex((result) => result.errorCode !== errorCode.NONE)
+    if (at < 0) return { kind: 'ok', value: readValue(response) }
+    const refused = failureOfCode(results[at]!.errorCode, what(at), results[at]!.errorMessage)
+    const codes = results.map((result) => result.errorCode)
+    return isUnknown ? afterIndefinite(refused) : amongOthers(refused, codes)
+  })
 }
 
 function encodeFilter(given: AclFilter) {

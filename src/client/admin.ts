@@ -10,7 +10,7 @@ import { errorCode } from '../protocol/errors.ts'
 import type { CreateTopicsResponse } from '../protocol/messages/19-create-topics.ts'
 import type { Uuid } from '../protocol/uuid.ts'
 import { promised } from '../world/promises.ts'
-import { callApi } from './api-call.ts'
+import { askApi, callApi } from './api-call.ts'
 import { type PartitionMetadata, topicOfAnswer } from './metadata.ts'
 import { afterIndefinite, type Failure, failureOfCode, type Outcome } from './outcomes.ts'
 import type { Services } from './services.ts'
@@ -93,33 +93,19 @@ export function describeTopics(
   names: readonly string[] | undefined,
 ): Promise<Outcome<TopicDescription[]>> {
   const body = { topics: names?.map((name) => ({ name })) ?? null, allowAutoTopicCreation: false }
-  const call = { api: apis.metadata, body, isFinal: () => true }
-  return promised(services.world.promises, (done) =>
-    callApi(services, call, (failure, response) => {
-      if (response === undefined) {
-        done(undefined, failure!)
-        return
-      }
-      if (response.errorCode !== errorCode.NONE)
-        return done(undefined, failureOfCode(response.errorCode, 'describing topics', null))
-      services.metadata.learn(response)
-      const failed = response.topics.find((topic) => topic.errorCode !== errorCode.NONE)
-      if (failed !== undefined && names !== undefined) {
-        done(
-          undefined,
-          failureOfCode(failed.errorCode, `describing topic ${failed.name}`, whyUndescribed(failed.errorCode)),
-        )
-        return
-      }
-      const value: TopicDescription[] = []
-      for (const topic of response.topics) {
-        if (topic.name === null || topic.errorCode !== errorCode.NONE) continue
-        const { name, id, isInternal, partitions } = topicOfAnswer(topic, topic.name)
-        value.push({ name, topicId: id, isInternal, partitions })
-      }
-      done(undefined, { kind: 'ok', value })
-    }),
-  )
+  return askApi(services, { api: apis.metadata, body }, (response) => {
+    if (response.errorCode !== errorCode.NONE) return failureOfCode(response.errorCode, 'describing topics', null)
+    services.metadata.learn(response)
+    const failed = response.topics.find((topic) => topic.errorCode !== errorCode.NONE)
+    if (failed !== undefined && names !== undefined)
+      return failureOfCode(failed.errorCode, `describing topic ${failed.name}`, whyUndescribed(failed.errorCode))
+    const value = response.topics.flatMap((topic) => {
+      if (topic.name === null || topic.errorCode !== errorCode.NONE) return []
+      const { name, id, isInternal, partitions } = topicOfAnswer(topic, topic.name)
+      return { name, topicId: id, isInternal, partitions }
+    })
+    return { kind: 'ok', value }
+  })
 }
 
 function whyUndescribed(code: number): string | null {

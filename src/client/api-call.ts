@@ -7,7 +7,9 @@
 import type { Api } from '../protocol/apis.ts'
 import type { Decoded, Encodable, Message } from '../protocol/schema.ts'
 import type { WireError } from '../wire/wire-error.ts'
+import { promised } from '../world/promises.ts'
 import { BUSY_BACKOFF_MS } from './backoff.ts'
+import type { Outcome } from './outcomes.ts'
 import { afterIndefinite, authenticationFailure, type Failure, failureOfWire } from './outcomes.ts'
 import { RetrySchedule } from './retry-schedule.ts'
 import type { Services } from './services.ts'
@@ -25,8 +27,8 @@ export interface ApiCall<Request extends Message, Response extends Message> {
   readonly findNode?: (found: (problem: string | Failure | undefined) => void) => void
   /** Chooses the broker for each attempt. Default: any broker. */
   readonly pickNode?: () => number
-  /** Returns false if the response indicates that a retry may succeed. */
-  readonly isFinal: (response: Decoded<Response>) => boolean
+  /** Returns false if the response indicates that a retry may succeed. Default: every response is final. */
+  readonly isFinal?: (response: Decoded<Response>) => boolean
   /** Whether a response that is not final reports a brief condition, so that the backoff starts at a few milliseconds. */
   readonly isBusy?: (response: Decoded<Response>) => boolean
   /** Whether the caller no longer needs the result. The call then fails instead of retrying. */
@@ -51,6 +53,23 @@ export function callApi<Request extends Message, Response extends Message>(
   done: ApiCallDone<Response>,
 ): void {
   new PendingCall(services, call, done).attempt()
+}
+
+/** Makes the outcome of a call from its final response. See `ApiCallDone` for `isUnknown`. */
+export type ReadResponse<Response extends Message, Value> = (
+  response: Decoded<Response>,
+  isUnknown: boolean,
+) => Outcome<Value>
+
+/** `callApi` as a promise. A call without a final response resolves to its failure. */
+export function askApi<Request extends Message, Response extends Message, Value>(
+  services: Services,
+  call: ApiCall<Request, Response>,
+  read: ReadResponse<Response, Value>,
+): Promise<Outcome<Value>> {
+  return promised(services.world.promises, (done) =>
+    callApi(services, call, (failure, response, isUnknown) => done(undefined, failure ?? read(response!, isUnknown))),
+  )
 }
 
 class PendingCall<Request extends Message, Response extends Message> {
@@ -95,7 +114,7 @@ class PendingCall<Request extends Message, Response extends Message> {
   }
 
   #onResponse(response: Decoded<Response>): void {
-    if (this.#call.isFinal(response)) {
+    if (this.#call.isFinal?.(response) ?? true) {
       this.#schedule.end()
       return this.#done(undefined, response, this.#isUnknown)
     }

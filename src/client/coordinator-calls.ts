@@ -8,7 +8,10 @@ import { COORDINATOR_KEY_TYPE } from '../protocol/constants.ts'
 import { errorCode, errorName, isRetriable } from '../protocol/errors.ts'
 import type { FindCoordinatorResponse } from '../protocol/messages/10-find-coordinator.ts'
 import type { Decoded, Message } from '../protocol/schema.ts'
+import { promised } from '../world/promises.ts'
+import type { ReadResponse } from './api-call.ts'
 import { type ApiCall, type ApiCallDone, callApi } from './api-call.ts'
+import type { Outcome } from './outcomes.ts'
 import { authenticationFailure, type Failure, failureOfCode } from './outcomes.ts'
 import type { Services } from './services.ts'
 
@@ -79,6 +82,16 @@ export class CoordinatorCalls {
       this.#isSuspect ||= failure !== undefined
       done(failure, ...rest)
     })
+  }
+
+  /** `call` as a promise. A call without a final response resolves to its failure. */
+  ask<Request extends Message, Response extends Message, Value>(
+    call: CoordinatorCall<Request, Response>,
+    read: ReadResponse<Response, Value>,
+  ): Promise<Outcome<Value>> {
+    return promised(this.#services.world.promises, (done) =>
+      this.call(call, (failure, response, isUnknown) => done(undefined, failure ?? read(response!, isUnknown))),
+    )
   }
 
   #find(found: Found): void {

@@ -319,9 +319,7 @@ function byTopic<Part>(positions: readonly FetchPosition[], parts: readonly Part
   for (const [index, { topic, topicId }] of positions.entries()) {
     const part = parts[index]!
     const key = `${topic}/${topicId}`
-    const known = topics.get(key)
-    if (known === undefined) topics.set(key, { topic, topicId, partitions: [part] })
-    else known.partitions.push(part)
+    getOrInsert(topics, key, () => ({ topic, topicId, partitions: [] })).partitions.push(part)
   }
   return [...topics.values()]
 }

@@ -58,7 +58,6 @@ function askWhetherCreated(services: Services, topic: string, done: (absence: Ab
     api: apis.describeConfigs,
     body: { resources: [resource] },
     pickNode: () => node,
-    isFinal: () => true,
     timeoutMs: LOOK_MS,
   }
   callApi(services, call, (_failure, response) => {

@@ -2,8 +2,7 @@
 
 import { apis } from '../protocol/apis.ts'
 import { errorCode, isRetriable } from '../protocol/errors.ts'
-import { promised } from '../world/promises.ts'
-import { callApi } from './api-call.ts'
+import { askApi } from './api-call.ts'
 import { failureOfCode, type Outcome } from './outcomes.ts'
 import type { Services } from './services.ts'
 
@@ -13,15 +12,10 @@ export function newProducerId(
   timeoutMs = services.settings.defaultApiTimeoutMs,
 ): Promise<Outcome<number>> {
   const body = { transactionalId: null, transactionTimeoutMs: services.settings.requestTimeoutMs }
-  return promised(services.world.promises, (done) => {
-    const call = { api: apis.initProducerId, body, timeoutMs }
-    callApi(services, { ...call, isFinal: ({ errorCode: code }) => !isRetriable(code) }, (failure, response) => {
-      if (response === undefined) return done(undefined, failure!)
-      const { errorCode: code, producerId: value } = response
-      done(
-        undefined,
-        code === errorCode.NONE ? { kind: 'ok', value } : failureOfCode(code, 'a producer id was asked for', null),
-      )
-    })
-  })
+  const isFinal = (response: { readonly errorCode: number }) => !isRetriable(response.errorCode)
+  return askApi(services, { api: apis.initProducerId, body, timeoutMs, isFinal }, ({ errorCode: code, producerId }) =>
+    code === errorCode.NONE
+      ? { kind: 'ok', value: producerId }
+      : failureOfCode(code, 'a producer id was asked for', null),
+  )
 }

@@ -192,11 +192,6 @@ interface TopicRequest {
 
 /** One entry per topic, as brokers expect. */
 function mergeTopics(topics: readonly TopicRequest[]): readonly TopicRequest[] {
-  const merged = new Map<string, TopicRequest>()
-  for (const topic of topics) {
-    const before = merged.get(topic.name)
-    if (before === undefined) merged.set(topic.name, topic)
-    else merged.set(topic.name, { name: topic.name, partitions: [...before.partitions, ...topic.partitions] })
-  }
-  return [...merged.values()]
+  const byName = Map.groupBy(topics, ({ name }) => name)
+  return Array.from(byName, ([name, parts]) => ({ name, partitions: parts.flatMap(({ partitions }) => partitions) }))
 }

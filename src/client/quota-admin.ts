@@ -5,8 +5,7 @@ import { errorCode } from '../protocol/errors.ts'
 import type { AlterClientQuotasResponse } from '../protocol/messages/49-alter-client-quotas.ts'
 import { checkedOptions } from '../world/checked-options.ts'
 import type { FieldKinds } from '../world/field-problem.ts'
-import { promised } from '../world/promises.ts'
-import { callApi } from './api-call.ts'
+import { askApi } from './api-call.ts'
 import { afterIndefinite, failureOfCode, type Outcome } from './outcomes.ts'
 import type { Services } from './services.ts'
 
@@ -49,41 +48,24 @@ export function setQuotas(services: Services, given: QuotaEntity, changes: Quota
     body: { entries: [{ entity, ops }], validateOnly: false },
     isFinal: ({ entries }: AlterClientQuotasResponse) => entries[0]?.errorCode !== errorCode.NOT_CONTROLLER,
   }
-  return promised(services.world.promises, (done) =>
-    callApi(services, call, (failure, response, isUnknown) => {
-      if (response === undefined) return done(undefined, failure!)
-      const [result = { errorCode: errorCode.UNKNOWN_SERVER_ERROR, errorMessage: 'the response is empty' }] =
-        response.entries
-      if (result.errorCode === errorCode.NONE) return done(undefined, { kind: 'ok', value: undefined })
-      const refused = failureOfCode(result.errorCode, 'setting quotas', result.errorMessage)
-      done(undefined, isUnknown ? afterIndefinite(refused) : refused)
-    }),
-  )
+  return askApi(services, call, ({ entries }, isUnknown) => {
+    const [result = { errorCode: errorCode.UNKNOWN_SERVER_ERROR, errorMessage: 'the response is empty' }] = entries
+    if (result.errorCode === errorCode.NONE) return { kind: 'ok', value: undefined }
+    const refused = failureOfCode(result.errorCode, 'setting quotas', result.errorMessage)
+    return isUnknown ? afterIndefinite(refused) : refused
+  })
 }
 
 /** See `Client.describeQuotas`. */
 export function describeQuotas(services: Services): Promise<Outcome<readonly EntityQuotas[]>> {
-  const call = {
-    api: apis.describeClientQuotas,
-    body: { components: [], strict: false },
-    isFinal: () => true,
-  }
-  return promised(services.world.promises, (done) =>
-    callApi(services, call, (failure, response) => {
-      if (response === undefined) return done(undefined, failure!)
-      if (response.errorCode !== errorCode.NONE) {
-        return done(undefined, failureOfCode(response.errorCode, 'describing quotas', response.errorMessage))
-      }
-      const value = (response.entries ?? []).map(({ entity, values }) => ({
-        entity: Object.fromEntries(
-          entity.map(({ entityType, entityName }) => [
-            entityType === 'client-id' ? 'clientId' : entityType,
-            entityName,
-          ]),
-        ),
-        quotas: Object.fromEntries(values.map(({ key, value }) => [key, value])),
-      }))
-      done(undefined, { kind: 'ok', value })
-    }),
-  )
+  const call = { api: apis.describeClientQuotas, body: { components: [], strict: false } }
+  const fieldOf = (entityType: string) => (entityType === 'client-id' ? 'clientId' : entityType)
+  return askApi(services, call, ({ errorCode: code, errorMessage, entries }) => {
+    if (code !== errorCode.NONE) return failureOfCode(code, 'describing quotas', errorMessage)
+    const value = (entries ?? []).map(({ entity, values }) => ({
+      entity: Object.fromEntries(entity.map(({ entityType, entityName }) => [fieldOf(entityType), entityName])),
+      quotas: Object.fromEntries(values.map(({ key, value }) => [key, value])),
+    }))
+    return { kind: 'ok', value }
+  })
 }

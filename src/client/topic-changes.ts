@@ -9,12 +9,11 @@ import { apis } from '../protocol/apis.ts'
 import { CONFIG_OPERATION, CONFIG_RESOURCE, ELECTION_TYPE } from '../protocol/constants.ts'
 import { errorCode } from '../protocol/errors.ts'
 import type { DeleteTopicsResponse } from '../protocol/messages/20-delete-topics.ts'
-import type { DescribeConfigsResponse } from '../protocol/messages/32-describe-configs.ts'
 import type { CreatePartitionsResponse } from '../protocol/messages/37-create-partitions.ts'
 import type { ElectLeadersResponse } from '../protocol/messages/43-elect-leaders.ts'
 import type { IncrementalAlterConfigsResponse } from '../protocol/messages/44-incremental-alter-configs.ts'
 import { promised } from '../world/promises.ts'
-import { callApi } from './api-call.ts'
+import { askApi, callApi } from './api-call.ts'
 import { afterIndefinite, type Failure, failureOfCode, type Outcome } from './outcomes.ts'
 import type { Services } from './services.ts'
 import type { TopicPartition } from './topic-partition.ts'
@@ -100,16 +99,8 @@ export function setConfigs(
     configOperation: value === null ? CONFIG_OPERATION.delete : CONFIG_OPERATION.set,
     value,
   }))
-  const body = {
-    resources: [
-      {
-        resourceType: resource === 'topic' ? CONFIG_RESOURCE.topic : CONFIG_RESOURCE.group,
-        resourceName: name,
-        configs: changes,
-      },
-    ],
-    validateOnly: false,
-  }
+  const resources = [{ resourceType: CONFIG_RESOURCE[resource], resourceName: name, configs: changes }]
+  const body = { resources, validateOnly: false }
   const isFinal = ({ responses }: IncrementalAlterConfigsResponse): boolean => areFinal(responses)
   const call = { api: apis.incrementalAlterConfigs, body, isFinal }
   return promised(services.world.promises, (done) =>
@@ -126,28 +117,17 @@ export function describeTopicConfigs(services: Services, names: readonly string[
     resourceName: name,
     configurationKeys: null,
   }))
-  const isFinal = (_response: DescribeConfigsResponse): boolean => true
-  const call = {
-    api: apis.describeConfigs,
-    body: { resources },
-    isFinal,
-  }
-  return promised(services.world.promises, (done) =>
-    callApi(services, call, (failure, response) => {
-      if (response === undefined) return done(undefined, failure!)
-      const failed = response.results.find(({ errorCode: code }) => code !== errorCode.NONE)
-      if (failed !== undefined) {
-        const what = `describing topic ${failed.resourceName}`
-        return done(undefined, failureOfCode(failed.errorCode, what, failed.errorMessage))
-      }
-      const value = response.results.map(({ resourceName, configs }) => ({
-        name: resourceName,
-        configs: new Map(configs.map((config) => [config.name, config.value])),
-        own: configs.filter(({ configSource }) => configSource === OWN).map(({ name }) => name),
-      }))
-      done(undefined, { kind: 'ok', value })
-    }),
-  )
+  return askApi(services, { api: apis.describeConfigs, body: { resources } }, ({ results }) => {
+    const failed = results.find(({ errorCode: code }) => code !== errorCode.NONE)
+    if (failed !== undefined)
+      return failureOfCode(failed.errorCode, `describing topic ${failed.resourceName}`, failed.errorMessage)
+    const value = results.map(({ resourceName, configs }) => ({
+      name: resourceName,
+      configs: new Map(configs.map((config) => [config.name, config.value])),
+      own: configs.filter(({ configSource }) => configSource === OWN).map(({ name }) => name),
+    }))
+    return { kind: 'ok', value }
+  })
 }
 
 /** Returns false if a response has an error that a retry may cure, later or at another broker. */

@@ -372,9 +372,7 @@ export class Cluster {
 
   get #ownClient(): Client {
     const paused = this.brokers.flatMap(({ id, isPaused }) => (isPaused ? [id] : [])).join()
-    const client = this.#ownClients.get(paused) ?? this.client(this.#ownOptions)
-    this.#ownClients.set(paused, client)
-    return client
+    return this.#ownClients.getOrInsertComputed(paused, () => this.client(this.#ownOptions))
   }
 
   async #startRegistry(options: RegistryOptions): Promise<ClusterRegistry> {

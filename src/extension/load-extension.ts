@@ -11,7 +11,6 @@ import { pathToFileURL } from 'node:url'
 import { inspect } from 'node:util'
 import { compileFunction } from 'node:vm'
 import type { BuildFailure } from 'esbuild'
-import { getOrInsert } from '../world/maps.ts'
 import { extensionProblem } from './check-extension.ts'
 import type { Extension } from './extension.ts'
 import { ExtensionError } from './extension-error.ts'
@@ -96,7 +95,7 @@ export function isDesignOf(extension: LoadedExtension | undefined, name: string 
 }
 
 function compiledOnce(file: string): Compiled {
-  return getOrInsert(compiled, resolve(file), () => compile(file))
+  return compiled.getOrInsertComputed(resolve(file), () => compile(file))
 }
 
 function compile(file: string): Compiled {

@@ -46,8 +46,7 @@ export class TransactionOutcomes {
   }
 
   #add(batch: Batch, log: PartitionLog): Part {
-    const parts = this.#unmarked.get(batch.header.producerId) ?? []
-    this.#unmarked.set(batch.header.producerId, parts)
+    const parts = this.#unmarked.getOrInsert(batch.header.producerId, [])
     let part = parts.find((each) => each.log === log)
     if (part === undefined) {
       part = { log, batches: [] }

@@ -6,6 +6,8 @@
  * propagates, so successful reads pay nothing for it.
  */
 
+import { unlessThrown } from '../world/caught.ts'
+
 /**
  * - `TRUNCATED`: the bytes end before the value does.
  * - `MALFORMED`: bytes that no encoder could have written (invalid UTF-8, an unexpected null, bytes left over, …).
@@ -53,10 +55,5 @@ export function located(error: unknown, segment: string): unknown {
 
 /** Returns undefined if `decode` throws a `ProtocolError`. */
 export function unlessMalformed<T>(decode: () => T): T | undefined {
-  try {
-    return decode()
-  } catch (error) {
-    if (error instanceof ProtocolError) return undefined
-    throw error
-  }
+  return unlessThrown(ProtocolError, decode)
 }

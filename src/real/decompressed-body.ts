@@ -1,6 +1,7 @@
 /** Undoes the `Content-Encoding` of an HTTP body. */
 
 import { brotliDecompressSync, unzipSync } from 'node:zlib'
+import { unlessFailed } from '../world/caught.ts'
 
 /** Returns undefined if the encoding is unknown, the bytes are damaged, or they would grow beyond `bytesMax`. */
 export function decompressedBody(
@@ -9,9 +10,7 @@ export function decompressedBody(
   bytesMax: number,
 ): Uint8Array | undefined {
   if (bytes.length === 0 || /^(identity|utf-?8|aws-chunked|)$/i.test(encoding ?? '')) return bytes
-  try {
-    return (encoding === 'br' ? brotliDecompressSync : unzipSync)(bytes, { maxOutputLength: bytesMax })
-  } catch {
-    return undefined
-  }
+  return unlessFailed(() =>
+    (encoding === 'br' ? brotliDecompressSync : unzipSync)(bytes, { maxOutputLength: bytesMax }),
+  )
 }

@@ -11,6 +11,8 @@ import { isUtf8 } from 'node:buffer'
 import type { ConsumedRecord } from '../client/fetched-records.ts'
 import type { ProducerRecord } from '../client/record-to-send.ts'
 import { NO_TIMESTAMP } from '../protocol/record-batch.ts'
+import { jsonIn } from '../world/caught.ts'
+import { isObject } from '../world/checks.ts'
 import { messageOf } from '../world/message-of.ts'
 import { nearestName } from '../world/nearest-name.ts'
 import { type JsonMember, jsonMembers } from './json-members.ts'
@@ -93,13 +95,9 @@ export function syntaxProblem(text: string): string | undefined {
 
 /** Whether the text is a JSON object that is plainly no record, not even one with a mistyped field. */
 export function isBareValue(text: string): boolean {
-  try {
-    const json: unknown = JSON.parse(text)
-    if (!isObject(json) || 'key' in json || 'headers' in json) return false
-    return Object.keys(json).some((name) => !FIELDS.includes(name) && !nearestName(name.toLowerCase(), FIELDS))
-  } catch {
-    return false
-  }
+  const json = jsonIn(text)
+  if (!isObject(json) || 'key' in json || 'headers' in json) return false
+  return Object.keys(json).some((name) => !FIELDS.includes(name) && !nearestName(name.toLowerCase(), FIELDS))
 }
 
 /** Whether the text is padded standard base64. */
@@ -178,8 +176,4 @@ function shown(bytes: Content): string | { readonly base64: string } | null {
 
 function isBase64Object(value: unknown): value is { readonly base64: unknown } {
   return isObject(value) && 'base64' in value && Object.keys(value).length === 1
-}
-
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

@@ -9,12 +9,13 @@ export function columnsText(heading: readonly string[], rows: readonly (readonly
   const isNumeric = heading.map((_, column) =>
     rows.every((row) => typeof row[column] === 'number' || row[column] === '-'),
   )
-  const widths = heading.map((name, column) => Math.max(name.length, ...cells.map((row) => row[column]!.length)))
-  const lines = [heading, ...cells].map((row) => {
-    const line = row.map((cell, column) =>
-      isNumeric[column] ? cell.padStart(widths[column]!) : cell.padEnd(widths[column]!),
-    )
-    return `${line.join('  ').trimEnd()}\n`
-  })
-  return lines.join('')
+  const lines = aligned([heading, ...cells], (column) => isNumeric[column]!)
+  return `${lines.join('\n')}\n`
+}
+
+/** Rows of cells as lines, each column as wide as its widest cell. Columns are right-aligned unless `isRight` denies it. */
+export function aligned(rows: readonly (readonly string[])[], isRight = (_column: number) => true): string[] {
+  const widths = rows[0]!.map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)))
+  const pad = (cell: string, column: number) => cell[isRight(column) ? 'padStart' : 'padEnd'](widths[column]!)
+  return rows.map((row) => row.map(pad).join('  ').trimEnd())
 }

@@ -98,6 +98,11 @@ export interface ActorSession {
   readonly startUs: number
 }
 
+export interface WorkloadPlan {
+  readonly topics: readonly PlannedTopic[]
+  readonly operations: readonly PlannedOperation[]
+}
+
 export interface Workload {
   readonly name: string
   /** A one-sentence description for users. */
@@ -115,13 +120,7 @@ export interface Workload {
   /** Whether its oracle holds only if the cluster keeps everything that it acknowledged with acks=all. Default false. */
   readonly needsDurableCluster?: boolean
   /** Generates the topics and about `size` operations. */
-  generate(
-    choose: Choose,
-    size: number,
-  ): {
-    readonly topics: readonly PlannedTopic[]
-    readonly operations: readonly PlannedOperation[]
-  }
+  generate(choose: Choose, size: number): WorkloadPlan
   /** Performs the operations of one actor in order. Resolves when all have ended, whatever their outcome. */
   act(session: ActorSession, operations: readonly PlannedOperation[]): Promise<void>
   /**

@@ -1,4 +1,4 @@
-/** Turns an expected kind of error into a value. */
+/** Turns an expected error into a value, or into another error. */
 
 /** Returns the result of `work`, or the error that it throws if that is a `kind`. Other errors are rethrown. */
 export function caught<Result, Failure extends Error>(
@@ -11,4 +11,24 @@ export function caught<Result, Failure extends Error>(
     if (error instanceof kind) return error
     throw error
   }
+}
+
+/** Returns the result of `work`, or undefined if it throws a `kind`. Other errors are rethrown. */
+export function unlessThrown<Result>(kind: new (...parts: never[]) => Error, work: () => Result): Result | undefined {
+  const result = caught(kind, work)
+  return result instanceof kind ? undefined : result
+}
+
+/** Returns the result of `work`, or undefined if it throws anything. */
+export function unlessFailed<Result>(work: () => Result): Result | undefined {
+  try {
+    return work()
+  } catch {
+    return undefined
+  }
+}
+
+/** Returns the value of a JSON text, or undefined if it is none. */
+export function jsonIn(text: string): unknown {
+  return unlessFailed(() => JSON.parse(text))
 }

@@ -6,6 +6,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { secrets } from '../../real/secrets/secrets.ts'
+import { jsonIn } from '../../world/caught.ts'
 import { type ProcessUsage, processUsage } from '../targets/process-usage.ts'
 import { type DriverCard, type DriverJob, type DriverOutcome, REPLY_MARK } from './driver-messages.ts'
 
@@ -99,9 +100,6 @@ export class ClientProcess {
 }
 
 function replyIn(line: string): { readonly failure?: string } {
-  try {
-    return JSON.parse(line.slice(REPLY_MARK.length))
-  } catch {
-    return { failure: 'its reply was mixed with other output; send the log of the client to standard error' }
-  }
+  const failure = 'its reply was mixed with other output; send the log of the client to standard error'
+  return jsonIn(line.slice(REPLY_MARK.length)) ?? { failure }
 }

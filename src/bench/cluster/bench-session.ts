@@ -157,7 +157,8 @@ export class BenchSession {
     { partitions, acks, replicas = this.settings.replicas }: RunTopic,
     measure: (place: LoadPlace) => Promise<T>,
   ): Promise<T | undefined> {
-    const topics = target.brokers === 0 ? undefined : this.#topicsOf(target)
+    const create = () => new BenchTopics(this.#parts.world, target)
+    const topics = target.brokers === 0 ? undefined : this.#topics.getOrInsertComputed(target, create)
     const topic = `${this.prefix}-${this.#topicNumber++}`
     const settle = this.settling.begin(target)
     try {
@@ -176,12 +177,6 @@ export class BenchSession {
     } finally {
       await settle(async () => topics?.remove())
     }
-  }
-
-  #topicsOf(target: Target): BenchTopics {
-    const topics = this.#topics.get(target) ?? new BenchTopics(this.#parts.world, target)
-    this.#topics.set(target, topics)
-    return topics
   }
 }
 

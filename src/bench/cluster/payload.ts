@@ -90,11 +90,7 @@ function repeatedShare(values: readonly Uint8Array[], batchBytes: number): numbe
 /** The same values, in which equal ones are the same object. */
 function interned(values: readonly Uint8Array[]): readonly Uint8Array[] {
   const firsts = new Map<string, Uint8Array>()
-  return values.map((value) => {
-    const key = Buffer.from(value).toString('latin1')
-    if (!firsts.has(key)) firsts.set(key, value)
-    return firsts.get(key)!
-  })
+  return values.map((value) => firsts.getOrInsert(Buffer.from(value).toString('latin1'), value))
 }
 
 function bytesOf(values: readonly Uint8Array[]): number {

@@ -3,6 +3,7 @@
  * exits with its parent, and leaves Ctrl-C to the parent.
  */
 
+import { promisify } from 'node:util'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { Broker } from '../../broker/broker.ts'
@@ -98,11 +99,7 @@ async function imageBytes(): Promise<number> {
   const { world } = running!
   const before = heapBytes()
   const image = new MetadataImage()
-  await new Promise<void>((resolve, reject) =>
-    loadSnapshot({ world, directory: METADATA_PARTITION, id: latest! }, image, (error) =>
-      error === undefined ? resolve() : reject(error),
-    ),
-  )
+  await promisify(loadSnapshot)({ world, directory: METADATA_PARTITION, id: latest! }, image)
   kept.image = image
   const bytes = heapBytes() - before
   kept.image = undefined

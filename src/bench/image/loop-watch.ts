@@ -9,6 +9,7 @@
 
 import { closeSync, openSync, readSync } from 'node:fs'
 import { monitorEventLoopDelay } from 'node:perf_hooks'
+import { unlessFailed } from '../../world/caught.ts'
 
 /** The longest time for which an event loop was blocked. */
 export interface Holds {
@@ -74,11 +75,7 @@ class ThreadClock {
 
   /** Returns undefined if the system does not provide it. */
   static open(): ThreadClock | undefined {
-    try {
-      return new ThreadClock(openSync(`/proc/self/task/${process.pid}/schedstat`, 'r'))
-    } catch {
-      return undefined
-    }
+    return unlessFailed(() => new ThreadClock(openSync(`/proc/self/task/${process.pid}/schedstat`, 'r')))
   }
 
   ms(): number {

@@ -51,7 +51,6 @@ export async function commitInTurn(
     await readCommitted(client, job, sent)
     return { kind: 'committed', transactions: (sent - before) / job.recordsEach, ...elapsed }
   } finally {
-    for (const producer of producers) producer.close()
     client.close()
   }
 }

@@ -6,11 +6,8 @@ export interface JobFailure {
 }
 
 export function jobFailure(): JobFailure {
-  let onFailure: JobFailure['onFailure'] = () => undefined
-  const failed = new Promise<never>((_, reject) => {
-    onFailure = (reason) => reject(new Error(reason))
-  })
+  const { promise: failed, reject } = Promise.withResolvers<never>()
   // Closing the connections at the end also reports a failure, which nothing waits for by then.
   failed.catch(() => undefined)
-  return { failed, onFailure }
+  return { failed, onFailure: (reason) => reject(new Error(reason)) }
 }

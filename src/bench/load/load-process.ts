@@ -77,14 +77,10 @@ async function outcomeOf(job: LoadJob): Promise<LoadOutcome> {
 
 function poolOf(shape: BatchShape): readonly LoadBatch[] {
   const key = [shape.codec, shape.recordBytes, shape.batchBytes].join()
-  const pool = pools.get(key) ?? batchPool(shape, valuesOf(shape.recordBytes), world.clock.wallMs())
-  pools.set(key, pool)
-  return pool
+  return pools.getOrInsertComputed(key, () => batchPool(shape, valuesOf(shape.recordBytes), world.clock.wallMs()))
 }
 
 function valuesOf(recordBytes: number): readonly Uint8Array[] {
   if (payload !== undefined) return payload
-  const values = examples.get(recordBytes) ?? exampleValues(recordBytes)
-  examples.set(recordBytes, values)
-  return values
+  return examples.getOrInsertComputed(recordBytes, () => exampleValues(recordBytes))
 }

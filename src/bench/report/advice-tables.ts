@@ -1,5 +1,6 @@
 /** The evidence for the advice, for the page and for a terminal: a table for each client, and the lines to paste. */
 
+import { aligned } from '../../render/columns.ts'
 import { duration } from '../../render/figures.ts'
 import { changesOnlyBatchSize, cheapestFirst, configLines, isDefault } from '../advice/producer-config.ts'
 import type { ClusterBenchmark } from '../cluster/cluster-benchmark.ts'
@@ -17,7 +18,7 @@ import {
   trialsOf,
 } from './advice.ts'
 import { isGeneratorLate, percentileOf, scaled } from './results.ts'
-import { aligned, type BenchTable } from './tables.ts'
+import type { BenchTable } from './tables.ts'
 import { digits, listed, networkName, percent, rate, rough, sizeName, spanText, withInterval } from './units.ts'
 
 interface AdviceTable extends BenchTable {

@@ -1,5 +1,6 @@
 /** A benchmark as text. It ends with what the first screen of the page has: throughput by batch size and codec, the advice, and the headline. */
 
+import { aligned } from '../../render/columns.ts'
 import { duration } from '../../render/figures.ts'
 import { printable } from '../../render/printable.ts'
 import type { ClusterBenchmark } from '../cluster/cluster-benchmark.ts'
@@ -8,7 +9,7 @@ import { adviceSentence } from './advice.ts'
 import { adviceLines, recommendationsOf } from './advice-tables.ts'
 import { benchDetails, benchVerdict } from './findings.ts'
 import { written } from './results.ts'
-import { aligned, benchTableLines, cell, MARK_KEY } from './tables.ts'
+import { benchTableLines, cell, MARK_KEY } from './tables.ts'
 import { rough, sizeName } from './units.ts'
 
 /** Returns the lines without newlines. */

@@ -1,5 +1,6 @@
 /** The comparison of two saved benchmarks, for a terminal. */
 
+import { aligned } from '../../render/columns.ts'
 import { counted } from '../../render/figures.ts'
 import type { SweepPoint } from '../cluster/cluster-benchmark.ts'
 import {
@@ -13,7 +14,6 @@ import {
 import type { Measure } from '../compare/figure.ts'
 import { medianOf } from '../figures/statistics.ts'
 import { type Trouble, worstFirst } from '../verdict/verdict.ts'
-import { aligned } from './tables.ts'
 import { listed, ratioText, sizeName } from './units.ts'
 
 const TITLES = [

@@ -1,5 +1,6 @@
 /** All results of a benchmark as tables, for the page and for a terminal. Parentheses hold 95 % confidence intervals. */
 
+import { aligned } from '../../render/columns.ts'
 import { printable } from '../../render/printable.ts'
 import type { ClusterBenchmark, OpenLoopResult, ThroughputResult } from '../cluster/cluster-benchmark.ts'
 import { pairsOf } from '../cluster/compare-targets.ts'
@@ -209,15 +210,4 @@ function figureCell(figure: Summary | undefined): string {
 export function cell(figure: Interval | undefined, text: (value: number) => string, generatorBusy?: number): string {
   if (figure === undefined) return '–'
   return `${isVague(figure) ? '? ' : ''}${isGeneratorLimit(generatorBusy) ? '* ' : ''}${withInterval(figure, text)}`
-}
-
-/** Rows of cells as lines, each column as wide as its widest cell. */
-export function aligned(rows: readonly (readonly string[])[]): readonly string[] {
-  const widths = rows[0]!.map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)))
-  return rows.map((row) =>
-    row
-      .map((cell, column) => cell.padStart(widths[column]!))
-      .join('  ')
-      .trimEnd(),
-  )
 }

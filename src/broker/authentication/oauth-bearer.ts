@@ -10,6 +10,7 @@
 import { decodeUtf8 } from '../../protocol/utf8.ts'
 import { attribute } from '../../wire/sasl/scram.ts'
 import { fromBase64, unescapeName } from '../../wire/sasl/text.ts'
+import { jsonIn } from '../../world/caught.ts'
 import type { Clock } from '../../world/clock.ts'
 import type { TokenClaims, TokenKeys } from '../../world/cryptography.ts'
 import type { SignedTokens, UnsecuredTokens } from '../config/sasl/listener-sasl.ts'
@@ -74,12 +75,8 @@ function validateUnsecured(token: string, settings: UnsecuredTokens, nowMs: numb
 
 function objectIn(base64: string): TokenClaims | undefined {
   const bytes = fromBase64(base64)
-  try {
-    const value: unknown = JSON.parse((bytes && decodeUtf8(bytes)) ?? '')
-    return typeof value === 'object' && value !== null ? (value as TokenClaims) : undefined
-  } catch {
-    return undefined
-  }
+  const value = jsonIn((bytes && decodeUtf8(bytes)) ?? '')
+  return typeof value === 'object' && value !== null ? (value as TokenClaims) : undefined
 }
 
 /** `claims` have a numeric `exp`. */

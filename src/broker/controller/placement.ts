@@ -6,6 +6,7 @@
  */
 
 import { assert } from '../../world/assert.ts'
+import { getOrInsert } from '../../world/maps.ts'
 import { drawBelow, type Random } from '../../world/random.ts'
 import { isCordoned } from '../metadata/broker-image.ts'
 import type { ClusterState } from './cluster-state.ts'
@@ -92,8 +93,7 @@ class Racks {
     for (const { brokerId, rack, fenced } of brokers) {
       // Brokers without a rack form their own rack, which sorts first.
       const name = rack === null ? '' : `=${rack}`
-      const found = byName.get(name) ?? { unfenced: new Ring(), fenced: new Ring() }
-      byName.set(name, found)
+      const found = getOrInsert(byName, name, () => ({ unfenced: new Ring(), fenced: new Ring() }))
       found[fenced ? 'fenced' : 'unfenced'].add(brokerId)
     }
     this.#racks = [...byName].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, rack]) => rack)

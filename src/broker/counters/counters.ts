@@ -92,9 +92,7 @@ export class Counters {
   /** The counts of a listener's connections. */
   connectionsOf(listener: string): ConnectionCounts {
     const { clock } = this.#options
-    const counts = this.#connections.get(listener) ?? { opened: new Recent(clock), closed: new Recent(clock) }
-    this.#connections.set(listener, counts)
-    return counts
+    return getOrInsert(this.#connections, listener, () => ({ opened: new Recent(clock), closed: new Recent(clock) }))
   }
 
   connectionOpened(listener: string): ConnectionQueues {

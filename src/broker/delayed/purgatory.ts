@@ -9,6 +9,7 @@
 
 import { assert } from '../../world/assert.ts'
 import type { Clock, Timer } from '../../world/clock.ts'
+import { getOrInsert } from '../../world/maps.ts'
 
 /** A waiting operation. Only the purgatory calls these methods. */
 export interface DelayedOperation {
@@ -60,9 +61,7 @@ export class Purgatory<K> {
       }),
     }
     for (const key of keys) {
-      const there = this.#watched.get(key)
-      if (there === undefined) this.#watched.set(key, new Set([waiting]))
-      else there.add(waiting)
+      getOrInsert(this.#watched, key, () => new Set()).add(waiting)
     }
     this.#size++
     return () => {

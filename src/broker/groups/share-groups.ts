@@ -8,6 +8,7 @@ import { CONFIG_RESOURCE, MEMBER_EPOCH } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import { assert } from '../../world/assert.ts'
 import { isPending, type Timer } from '../../world/clock.ts'
+import { getOrInsert } from '../../world/maps.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import { assignmentIntervalOf, groupResourceValue } from '../config/group-resource-settings.ts'
@@ -105,8 +106,7 @@ export class ShareGroups implements GroupKind {
     const { type, key, value } = record
     if (type === 'ShareGroupMetadata' && value === null) return void this.#groups.delete(key.groupId)
     if (value === null) return this.get(key.groupId)?.apply(record)
-    const served = this.#groups.get(key.groupId) ?? newServed(key.groupId)
-    this.#groups.set(key.groupId, served)
+    const served = getOrInsert(this.#groups, key.groupId, () => newServed(key.groupId))
     served.group.apply(record)
     if (type === 'ShareGroupTargetAssignmentMetadata')
       served.assignedAtUs = assignedAtUsOf(value.assignmentTimestamp, this.#options.world.clock)

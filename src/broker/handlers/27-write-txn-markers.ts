@@ -12,6 +12,7 @@ import { apis } from '../../protocol/apis.ts'
 import { ACKS, OFFSETS_TOPIC, SHARE_STATE_TOPIC, TRANSACTIONS_TOPIC } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { WriteTxnMarkersRequest } from '../../protocol/messages/27-write-txn-markers.ts'
+import { getOrInsert } from '../../world/maps.ts'
 import type { TransactionMarker } from '../log/producers/transaction-marker.ts'
 import { type Appended, ProduceOperation } from '../produce/produce-operation.ts'
 import { mergedPartitions } from '../transactions/transaction-state.ts'
@@ -98,8 +99,7 @@ function append({ partitions }: Services, { marker, topic, index }: Write): Appe
 function resultsOf(writes: readonly Write[]) {
   const producers = new Map<number, Map<string, Map<number, ErrorCode>>>()
   for (const { marker, topic, index, outcome } of writes) {
-    const topics = producers.get(marker.producerId) ?? new Map<string, Map<number, ErrorCode>>()
-    producers.set(marker.producerId, topics)
+    const topics = getOrInsert(producers, marker.producerId, () => new Map())
     topics.set(topic, (topics.get(topic) ?? new Map<number, ErrorCode>()).set(index, outcome.errorCode))
   }
   return Array.from(producers, ([producerId, topics]) => ({

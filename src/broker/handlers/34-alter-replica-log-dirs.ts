@@ -6,6 +6,7 @@
 import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { AlterReplicaLogDirsRequest } from '../../protocol/messages/34-alter-replica-log-dirs.ts'
+import { getOrInsert } from '../../world/maps.ts'
 import type { Denial } from './needs.ts'
 import { handler, type Services } from './services.ts'
 
@@ -32,8 +33,7 @@ export const handleAlterReplicaLogDirs = handler(
     for (const { path, topics } of dirs) {
       for (const { name, partitions } of topics) {
         if (partitions.length === 0) continue
-        const wanted = paths.get(name) ?? new Map<number, string>()
-        paths.set(name, wanted)
+        const wanted = getOrInsert(paths, name, () => new Map())
         // If a partition is listed twice, the last entry counts.
         for (const partitionIndex of partitions) wanted.set(partitionIndex, path)
       }

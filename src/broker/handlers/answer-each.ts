@@ -4,6 +4,7 @@
  */
 
 import { assert } from '../../world/assert.ts'
+import { getOrInsert } from '../../world/maps.ts'
 
 /** The entries of a request, by topic name and partition index. */
 export type AskedOfPartitions<Asked> = Map<string, Map<number, Asked>>
@@ -26,8 +27,7 @@ export function byPartition<Topic extends { readonly name: string }, Partition, 
   const asked: AskedOfPartitions<Asked> = new Map()
   for (const { name, partitions } of topics) {
     if (partitions.length === 0) continue
-    const ofTopic = asked.get(name) ?? new Map<number, Asked>()
-    asked.set(name, ofTopic)
+    const ofTopic = getOrInsert(asked, name, () => new Map())
     for (const partition of partitions) {
       const index = indexOf(partition)
       ofTopic.set(index, merge(partition, ofTopic.get(index)))

@@ -4,6 +4,7 @@ import { decodeMessage, encodeMessage } from '../../protocol/codec.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import { defaultPrincipalData, type EnvelopeRequest } from '../../protocol/messages/58-envelope.ts'
 import { ProtocolError } from '../../protocol/protocol-error.ts'
+import { unlessThrown } from '../../world/caught.ts'
 import type { Identity } from '../authorization/authorizer.ts'
 import { addressBytes, addressText } from '../metadata/ip-address.ts'
 
@@ -31,11 +32,8 @@ export function decodeSender({ requestPrincipal, clientHostAddress }: SenderFiel
 
 function decodePrincipal(bytes: Uint8Array): string | undefined {
   if (bytes[0] !== 0 || bytes[1] !== 0) return undefined
-  try {
-    const { type, name } = decodeMessage(defaultPrincipalData, 0, bytes.subarray(VERSION_BYTES))
-    return `${type}:${name}`
-  } catch (error) {
-    if (error instanceof ProtocolError) return undefined
-    throw error
-  }
+  const principal = unlessThrown(ProtocolError, () =>
+    decodeMessage(defaultPrincipalData, 0, bytes.subarray(VERSION_BYTES)),
+  )
+  return principal && `${principal.type}:${principal.name}`
 }

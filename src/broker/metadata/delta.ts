@@ -98,12 +98,9 @@ export class DeltaBuilder implements ChangeListener {
 
   /** All changes so far. */
   delta(): MetadataDelta {
-    const changedPartitions: PartitionDelta[] = []
-    for (const [topic, changed] of this.#partitions) {
-      for (const [index, before] of changed) {
-        changedPartitions.push({ topic, partition: topic.partitions[index]!, before })
-      }
-    }
+    const changedPartitions = [...this.#partitions].flatMap(([topic, changed]) =>
+      Array.from(changed, ([index, before]) => ({ topic, partition: topic.partitions[index]!, before })),
+    )
     return {
       createdTopics: [...this.#created.values()],
       removedTopics: [...this.#removed.values()],

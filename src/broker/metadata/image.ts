@@ -91,9 +91,7 @@ export class MetadataImage {
 
   /** Finalized feature levels by name. */
   features(): ReadonlyMap<string, number> {
-    const levels = new Map<string, number>()
-    for (const { name, featureLevel } of this.#state.features.values()) levels.set(name, featureLevel)
-    return levels
+    return new Map(Array.from(this.#state.features.values(), ({ name, featureLevel }) => [name, featureLevel]))
   }
 
   /** A resource's dynamic settings by name, which may be empty. `type` is Kafka's `ConfigResource.Type`. */

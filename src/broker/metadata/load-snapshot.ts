@@ -1,5 +1,6 @@
 /** Loads a snapshot into an image, in slices. The image does not change until the whole snapshot has been read. */
 
+import { caught } from '../../world/caught.ts'
 import type { DiskError } from '../../world/disk.ts'
 import type { World } from '../../world/world.ts'
 import type { SnapshotError } from '../quorum/snapshots/snapshot-error.ts'
@@ -26,7 +27,7 @@ export function loadSnapshot(
   let contradiction: MetadataError | undefined
   const visitor = {
     records: (records: Parameters<SnapshotState['apply']>[0]) => {
-      if (contradiction === undefined) contradiction = appliedTo(snapshot, records)
+      contradiction ??= caught(MetadataError, () => void snapshot.apply(records))
     },
   }
   readSnapshot(world, snapshotPath(directory, id), visitor, (error) => {
@@ -34,14 +35,4 @@ export function loadSnapshot(
     if (failed === undefined) image.reset(snapshot.state, id)
     done(failed)
   })
-}
-
-function appliedTo(snapshot: SnapshotState, records: Parameters<SnapshotState['apply']>[0]): MetadataError | undefined {
-  try {
-    snapshot.apply(records)
-    return undefined
-  } catch (error) {
-    if (error instanceof MetadataError) return error
-    throw error
-  }
 }

@@ -28,8 +28,7 @@ export function mergedTopics({ topicData }: ProduceRequest): readonly TopicRecor
   for (const { name, topicId, partitionData } of topicData) {
     if (partitionData.length === 0) continue
     const key = `${name}/${topicId}`
-    const topic = topics.get(key) ?? { name, topicId, sent: new Map() }
-    topics.set(key, topic)
+    const topic = getOrInsert(topics, key, () => ({ name, topicId, sent: new Map() }))
     for (const { index, records } of partitionData) getOrInsert(topic.sent, index, () => []).push(records)
   }
   return [...topics.values()].map(({ name, topicId, sent }) => {

@@ -8,6 +8,7 @@ import { METADATA_PARTITION } from '../../protocol/constants.ts'
 import { encodeUtf8 } from '../../protocol/utf8.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import { ZERO_UUID } from '../../protocol/uuid.ts'
+import { jsonIn } from '../../world/caught.ts'
 import type { DiskError } from '../../world/disk.ts'
 import type { World } from '../../world/world.ts'
 import { decodeText } from '../log/checkpoint-text.ts'
@@ -73,12 +74,8 @@ export function writeQuorumState(
 }
 
 function parse(text: string): Readonly<Record<string, unknown>> | undefined {
-  try {
-    const value: unknown = JSON.parse(text)
-    return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : undefined
-  } catch {
-    return undefined
-  }
+  const value = jsonIn(text)
+  return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : undefined
 }
 
 function isId(value: unknown, min: number): value is number {

@@ -9,6 +9,7 @@ import { causeName } from '../../search/ledger/cause.ts'
 import { categories } from '../../sim/facts/violation.ts'
 import type { ChaosReport } from '../../sim/report/chaos-report.ts'
 import type { Violation } from '../../sim/run/verdict.ts'
+import { getOrInsert } from '../../world/maps.ts'
 import { SAMSA_IN_PROJECT } from '../../world/shell.ts'
 import { causeOf } from '../violation-cause.ts'
 
@@ -31,9 +32,7 @@ export function causesOf(
   for (const { seed, violation, command = replayCommand(seed, report) } of report.broken) {
     const name = causeName(causeOf(violation))
     const key = `${violation.kind} ${name}`
-    const known = causes.get(key)
-    if (known === undefined) causes.set(key, { name, violation, seeds: [seed], command })
-    else known.seeds.push(seed)
+    getOrInsert(causes, key, () => ({ name, violation, seeds: [], command })).seeds.push(seed)
   }
   return [...causes.values()]
 }

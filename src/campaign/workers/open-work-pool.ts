@@ -9,11 +9,14 @@ import { EndlessLoop } from './endless-loop.ts'
 import { poolInThisThread, taskLimits, type WorkPool, workerPool } from './work-pool.ts'
 
 /** Returns worker threads for the built package, and the current thread when running from source. */
-export function openWorkPool(jobs: number, { simulator, worker, ownFrames } = brokerSubject): WorkPool {
+export function openWorkPool(
+  jobs: number,
+  { simulator, worker, ownFrames } = brokerSubject,
+): WorkPool & AsyncDisposable {
   const isBuilt = import.meta.url.endsWith('.js')
-  if (!isBuilt) return poolInThisThread(simulator())
-  tuneEngineForRuns()
-  return workerPool(jobs, worker, taskLimits, ownFrames)
+  if (isBuilt) tuneEngineForRuns()
+  const pool = isBuilt ? workerPool(jobs, worker, taskLimits, ownFrames) : poolInThisThread(simulator())
+  return { ...pool, [Symbol.asyncDispose]: pool.close }
 }
 
 /**
@@ -26,12 +29,8 @@ export async function withWatchedSimulator<Result>(
 ): Promise<Result> {
   const isDebugged = process.features.inspector && (await import('node:inspector')).url() !== undefined
   if (isDebugged) return work(subject.simulator())
-  const pool = openWorkPool(1, subject)
-  try {
-    return await work(simulatorIn(pool, subject))
-  } finally {
-    await pool.close()
-  }
+  await using pool = openWorkPool(1, subject)
+  return await work(simulatorIn(pool, subject))
 }
 
 export function simulatorIn(pool: WorkPool, subject = brokerSubject): Simulator {

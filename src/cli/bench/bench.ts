@@ -144,7 +144,7 @@ function reportFailures(result: Pick<ClusterBenchmark, 'failures' | 'wasInterrup
 
 /** Runs a measurement with a progress display, and lets signals interrupt it. */
 async function withProgress<T>(measure: (watcher: BenchWatcher) => Promise<T>): Promise<T> {
-  const interruption = new Interruption()
+  using interruption = new Interruption()
   // The default action of these signals would skip the exit handlers and leave the child processes running.
   const end = (): void => process.exit(ExitCode.interrupted)
   process.on('SIGTERM', end).on('SIGHUP', end)
@@ -168,7 +168,6 @@ async function withProgress<T>(measure: (watcher: BenchWatcher) => Promise<T>): 
   } finally {
     display.stop()
     process.off('SIGTERM', end).off('SIGHUP', end)
-    interruption.dispose()
   }
 }
 

@@ -21,6 +21,7 @@ import {
 import { DirectoryError } from '../../broker/log/directory/meta-properties.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import { createRealWorld, type RealWorld } from '../../real/world.ts'
+import { caught } from '../../world/caught.ts'
 import { DiskError } from '../../world/disk.ts'
 import { messageOf } from '../../world/message-of.ts'
 import { operatingFailure, wrongUsage } from '../command-error.ts'
@@ -135,12 +136,9 @@ function newId(): Uuid {
 }
 
 function levelsOf({ releaseVersion, feature }: FormatFlags, isDynamic: boolean): ReadonlyMap<string, number> {
-  try {
-    return chosenLevels(releaseVersion, feature, isDynamic)
-  } catch (error) {
-    if (error instanceof FeatureChoiceError) throw wrongUsage(error.message)
-    throw error
-  }
+  const levels = caught(FeatureChoiceError, () => chosenLevels(releaseVersion, feature, isDynamic))
+  if (levels instanceof FeatureChoiceError) throw wrongUsage(levels.message)
+  return levels
 }
 
 async function within<T>(dir: string, act: (world: RealWorld) => Promise<T>): Promise<T> {

@@ -16,6 +16,7 @@ import { SnapshotError } from '../../broker/quorum/snapshots/snapshot-error.ts'
 import { endpointOf } from '../../cluster/endpoint.ts'
 import { asError } from '../../real/system-errors.ts'
 import { createRealWorld, type RealWorld } from '../../real/world.ts'
+import { caught } from '../../world/caught.ts'
 import { DiskError } from '../../world/disk.ts'
 import { messageOf } from '../../world/message-of.ts'
 import { NetworkError } from '../../world/network.ts'
@@ -131,12 +132,8 @@ function diskAdvice(reason: Error, { dir }: UpOptions): string {
 
 /** @throws {CommandError} if the settings are invalid. */
 export function checkSettings(settings: Readonly<Record<string, string>>): void {
-  try {
-    clusterPlace(new BrokerSettings(settings))
-  } catch (error) {
-    if (error instanceof SettingError) throw wrongUsage(error.message)
-    throw error
-  }
+  const place = caught(SettingError, () => clusterPlace(new BrokerSettings(settings)))
+  if (place instanceof SettingError) throw wrongUsage(place.message)
 }
 
 function openWorld({ dir }: UpOptions, onHalt: (reason: Error) => void): RealWorld {

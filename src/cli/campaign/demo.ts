@@ -125,15 +125,11 @@ async function huntReport(mutant: Mutant, provenance: Provenance): Promise<Chaos
 }
 
 async function hunt(mutant: Mutant): Promise<HuntOutcome> {
-  const pool = openWorkPool(1)
-  try {
-    // Other invariants notice the missing sync before any record is lost, which a newcomer could not follow.
-    const invariant = acknowledgedRecordsSurvive.name
-    const { name, topology } = mutant
-    return await whileWorkerShrinks(name, (tried) =>
-      pool.hunt({ mutant: name, from: FIRST_SEED, seeds: HUNT_SEEDS_MAX, topology, invariant, tried }),
-    )
-  } finally {
-    await pool.close()
-  }
+  await using pool = openWorkPool(1)
+  // Other invariants notice the missing sync before any record is lost, which a newcomer could not follow.
+  const invariant = acknowledgedRecordsSurvive.name
+  const { name, topology } = mutant
+  return await whileWorkerShrinks(name, (tried) =>
+    pool.hunt({ mutant: name, from: FIRST_SEED, seeds: HUNT_SEEDS_MAX, topology, invariant, tried }),
+  )
 }

@@ -64,23 +64,19 @@ export async function mutants(options: MutantsOptions, provenance: Provenance): 
   const outputs = prepareOutputs(options, { plans: options.list === true ? [] : hunted.map(planPathOf) })
   if (options.list === true) return list(hunted, options, outputs)
   const startedMs = performance.now()
-  const interruption = new Interruption('printing the results so far')
+  using interruption = new Interruption('printing the results so far')
   print(expectation(hunted.length, options))
-  try {
-    const results = await huntAll(hunted, options, interruption, outputs)
-    const wallMs = Math.round(performance.now() - startedMs)
-    const caught = results.filter(({ outcome }) => outcome?.caught !== undefined).length
-    if (results.length > 1) for (const line of ['', ...matrixLines(results)]) print(line)
-    print(`${counted(caught, 'mutant')} of ${results.length} caught.`)
-    const { json, seeds, defaultPlans = false } = options
-    outputs.writeJson(json, { seeds, defaultPlans, mutants: results.map(resultJson), wallMs, ...provenance })
-    if (interruption.wasAsked) return ExitCode.interrupted
-    if (results.some(isSimulatorAtFault)) return ExitCode.simulatorBug
-    const failsWithoutMutant = results.some(({ outcome }) => outcome?.withoutMutant !== undefined)
-    return outputs.exitCode(caught < results.length || failsWithoutMutant ? ExitCode.promiseBroken : ExitCode.ok)
-  } finally {
-    interruption.dispose()
-  }
+  const results = await huntAll(hunted, options, interruption, outputs)
+  const wallMs = Math.round(performance.now() - startedMs)
+  const caught = results.filter(({ outcome }) => outcome?.caught !== undefined).length
+  if (results.length > 1) for (const line of ['', ...matrixLines(results)]) print(line)
+  print(`${counted(caught, 'mutant')} of ${results.length} caught.`)
+  const { json, seeds, defaultPlans = false } = options
+  outputs.writeJson(json, { seeds, defaultPlans, mutants: results.map(resultJson), wallMs, ...provenance })
+  if (interruption.wasAsked) return ExitCode.interrupted
+  if (results.some(isSimulatorAtFault)) return ExitCode.simulatorBug
+  const failsWithoutMutant = results.some(({ outcome }) => outcome?.withoutMutant !== undefined)
+  return outputs.exitCode(caught < results.length || failsWithoutMutant ? ExitCode.promiseBroken : ExitCode.ok)
 }
 
 /** A list has all mutants. A search takes only those of the extension, if it has any. @throws {CommandError} */

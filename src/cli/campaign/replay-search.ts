@@ -31,23 +31,19 @@ export async function search(
 ): Promise<Searched> {
   const runsMax = runs === true ? RUNS_DEFAULT : runs
   process.stderr.write(`Trying up to ${counted(runsMax, 'nearby timing')}.\n`)
-  const interruption = new Interruption('finishing this run')
-  try {
-    const result = await searchNearby(plan, simulator, {
-      runsMax,
-      isWanted: (violation) => isSavedViolation(plan, violation),
-      onProgress: (done) => {
-        if (done % PROGRESS_EVERY_RUNS === 0) process.stderr.write(`${done} of ${counted(runsMax, 'run')}\n`)
-      },
-      shouldStop: () => interruption.wasAsked,
-    })
-    const { found } = result
-    const path =
-      found && outputs.write(`${FOLDER}/${found.hash}.json`, () => planText(withFailure(found.plan, found)), 'plan')
-    return { ...result, path, wasInterrupted: interruption.wasAsked }
-  } finally {
-    interruption.dispose()
-  }
+  using interruption = new Interruption('finishing this run')
+  const result = await searchNearby(plan, simulator, {
+    runsMax,
+    isWanted: (violation) => isSavedViolation(plan, violation),
+    onProgress: (done) => {
+      if (done % PROGRESS_EVERY_RUNS === 0) process.stderr.write(`${done} of ${counted(runsMax, 'run')}\n`)
+    },
+    shouldStop: () => interruption.wasAsked,
+  })
+  const { found } = result
+  const path =
+    found && outputs.write(`${FOLDER}/${found.hash}.json`, () => planText(withFailure(found.plan, found)), 'plan')
+  return { ...result, path, wasInterrupted: interruption.wasAsked }
 }
 
 export function searchLines(plan: Plan, { runs, found, path }: Searched): readonly string[] {

@@ -3,6 +3,7 @@
  * plain ASCII and fill the screen exactly. On a short screen, the brokers and the keys are dropped last.
  */
 
+import { aligned } from '../../render/columns.ts'
 import { counted, grouped } from '../../render/figures.ts'
 import { printableAscii } from '../../render/printable.ts'
 import { isWhole, nothing, type PartitionPicture, type ReplicaPicture, sumsByBroker } from './cluster-picture.ts'
@@ -43,11 +44,9 @@ export function screenLines(shown: Shown, { columns, rows }: ScreenSize): readon
 function brokerLines(shown: Shown, columns: number): ScreenLine[] {
   const { brokers, chosen } = shown
   const table = brokerTable(shown)
-  const whole = aligned(table, 4)
-  const narrow = aligned(
-    table.map(([id, _endpoint, ...cells]) => [id!, ...cells]),
-    3,
-  )
+  const whole = aligned(table, (column) => column >= 4)
+  const withoutEndpoints = table.map(([id, _endpoint, ...cells]) => [id!, ...cells])
+  const narrow = aligned(withoutEndpoints, (column) => column >= 3)
   const [head, ...rows] = whole[0]!.length + 2 <= columns ? whole : narrow
   return [
     { text: `samsa: ${counted(brokers.length, 'broker')}, ${partitionsText(shown)}`, style: 'bold' },
@@ -117,7 +116,7 @@ function partitionLines(partitions: readonly PartitionPicture[], absences: Absen
     leader < 0 ? 'none' : String(leader),
     replicas.map((replica) => replicaText(replica, leader, absences)).join('  '),
   ])
-  const [head, ...lines] = aligned([['partition', 'leader', 'replicas (records behind)'], ...table], 3)
+  const [head, ...lines] = aligned([['partition', 'leader', 'replicas (records behind)'], ...table], () => false)
   const more = sorted.length - shown.length
   return [
     { text: '' },
@@ -139,17 +138,6 @@ function keysText({ brokers, isEnding }: Shown): string {
   if (isEnding) return 'Stopping. Press Ctrl-C again to exit at once.'
   const choice = brokers.length === 1 ? '' : `1-${brokers.length} select   `
   return `${choice}k kill   p pause or resume   r restart   q quit`
-}
-
-/** Pads cells into columns. Columns from `numbersFrom` on are right-aligned. */
-function aligned(table: readonly (readonly string[])[], numbersFrom: number): string[] {
-  const widths = table[0]!.map((_, column) => Math.max(...table.map((row) => row[column]!.length)))
-  return table.map((row) =>
-    row
-      .map((cell, column) => (column >= numbersFrom ? cell.padStart(widths[column]!) : cell.padEnd(widths[column]!)))
-      .join('  ')
-      .trimEnd(),
-  )
 }
 
 /** Topic names can have up to 249 characters, so they are shortened. */

@@ -27,13 +27,12 @@ export class Interruption {
   ) {
     this.#signals = signals
     let askedMs: number | undefined
-    let resolveAsked: () => void = () => undefined
-    this.asked = new Promise((resolve) => {
-      resolveAsked = () => {
-        this.wasAsked = true
-        resolve()
-      }
-    })
+    const { promise, resolve } = Promise.withResolvers<void>()
+    this.asked = promise
+    const resolveAsked = (): void => {
+      this.wasAsked = true
+      resolve()
+    }
     void standardOutput.lost.then(resolveAsked)
     this.#onSignal = () => {
       if (askedMs !== undefined && performance.now() - askedMs < repeatMs) return
@@ -46,7 +45,7 @@ export class Interruption {
   }
 
   /** Restores the previous behaviour of Ctrl-C. */
-  dispose(): void {
+  [Symbol.dispose](): void {
     for (const signal of this.#signals) process.off(signal, this.#onSignal)
   }
 }

@@ -50,7 +50,7 @@ export async function runSearch(asked: SearchRun): Promise<PropertiesReport> {
   const ledger = state === undefined ? undefined : await propertiesLedger(state, asked.choice)
   const jobs = Math.min(asked.jobs, properties.length * (rounds ?? Number.POSITIVE_INFINITY))
   const pool = new ExtendedPool(showingShrinks(openRoundPool(jobs)), extension?.file)
-  const interruption = new Interruption(undefined, { repeatMs: 50 })
+  using interruption = new Interruption(undefined, { repeatMs: 50 })
   try {
     const failed = ledger ? await replayEarlier(ledger, { properties, mutant, shrinks, pool, interruption }) : []
     const seeds = await ledger?.claim(claimOf(asked, pool.jobs))
@@ -69,7 +69,6 @@ export async function runSearch(asked: SearchRun): Promise<PropertiesReport> {
     const ending = { wallMs, wasInterrupted: interruption.wasAsked, ledger: await ledger?.summary() }
     return { choice, shard, guarantees: whole, results, ...ending, provenance, samsa: samsaCommand() }
   } finally {
-    interruption.dispose()
     await pool.close()
   }
 }

@@ -76,13 +76,12 @@ export async function interruptibly<T>(
   audience: Omit<Audience, 'interrupted'>,
 ): Promise<T> {
   const signals = [...new Set(['SIGINT', 'SIGTERM', 'SIGHUP', ...CONSOLE_SIGNALS] as const)]
-  const interruption = new Interruption('stopping the service', { signals, repeatMs: 500 })
+  using interruption = new Interruption('stopping the service', { signals, repeatMs: 500 })
   try {
     return await run(test, { ...audience, interrupted: interruption.asked })
   } catch (error) {
     throw error instanceof ClusterError ? operatingFailure(error.message, error) : error
   } finally {
     audience.onProgress('')
-    interruption.dispose()
   }
 }

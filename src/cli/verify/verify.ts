@@ -29,23 +29,19 @@ export async function verify(options: VerifyOptions, argv: readonly string[]): P
   const folderOf = (topic: string) => options.report ?? join('reports', 'verify', topic)
   const outputs = prepareOutputs(options, { defaultReport: folderOf('TOPIC') })
   const cluster = await findCluster(options, sayFailure).catch(asCommandError)
-  const interruption = new Interruption('reading the records again and removing the topic', {
+  using interruption = new Interruption('reading the records again and removing the topic', {
     signals: ['SIGINT', 'SIGTERM', 'SIGHUP'],
     repeatMs: 300,
   })
-  try {
-    const run = await verifyCluster(cluster, options, {
-      interruption,
-      // Whole lines, because the operator's script writes to the same terminal.
-      showProgress: (line) => process.stderr.write(`${secrets.hide(line)}\n`),
-      warn: sayFailure,
-    }).catch(asCommandError)
-    const report = verifyReport({ command: provenanceOf(argv).command, samsaVersion: packageVersion(), ...run })
-    publish(secrets.hideInData(report), folderOf(run.settings.topic), options.json, outputs)
-    return outputs.exitCode(exitCodeOf(report))
-  } finally {
-    interruption.dispose()
-  }
+  const run = await verifyCluster(cluster, options, {
+    interruption,
+    // Whole lines, because the operator's script writes to the same terminal.
+    showProgress: (line) => process.stderr.write(`${secrets.hide(line)}\n`),
+    warn: sayFailure,
+  }).catch(asCommandError)
+  const report = verifyReport({ command: provenanceOf(argv).command, samsaVersion: packageVersion(), ...run })
+  publish(secrets.hideInData(report), folderOf(run.settings.topic), options.json, outputs)
+  return outputs.exitCode(exitCodeOf(report))
 }
 
 function asCommandError(error: unknown): never {

@@ -78,15 +78,9 @@ export function listGroups(services: Services): Promise<Outcome<readonly GroupLi
 
 /** Describes a group. As in Kafka, one that does not exist has the state `Dead` and no members. */
 export function describeGroup(services: Services, groupId: string): Promise<Outcome<GroupDescription>> {
-  const { world, settings } = services
   const codesOf = ({ groups }: DescribeGroupsResponse): readonly number[] => groups.map((group) => group.errorCode)
-  const call = {
-    api: apis.describeGroups,
-    body: { groups: [groupId] },
-    timeoutMs: settings.defaultApiTimeoutMs,
-    codesOf,
-  }
-  return promised(world.promises, (done) => {
+  const call = { api: apis.describeGroups, body: { groups: [groupId] }, codesOf }
+  return promised(services.world.promises, (done) => {
     new CoordinatorCalls(services, groupId).call(call, (failure, response) => {
       const group = response?.groups[0]
       if (group === undefined) return done(undefined, failure!)
@@ -122,7 +116,6 @@ function describeNewGroup(
       NewApi['response']
     >,
     body: { groupIds: [groupId], includeAuthorizedOperations: false },
-    timeoutMs: services.settings.defaultApiTimeoutMs,
     codesOf: ({ groups }: Decoded<NewApi['response']>) => groups.map((group) => group.errorCode),
   }
   new CoordinatorCalls(services, groupId).call(call, (failure, response) => {
@@ -178,21 +171,12 @@ export function setCommittedOffsets(
 
 /** Deletes an empty group with all its offsets. */
 export function deleteGroup(services: Services, groupId: string): Promise<Outcome<undefined>> {
-  const { world, settings } = services
-  const call = {
-    api: apis.deleteGroups,
-    body: { groupsNames: [groupId] },
-    timeoutMs: settings.defaultApiTimeoutMs,
-    codesOf: ({ results }: { readonly results: readonly { readonly errorCode: number }[] }) =>
-      results.map((result) => result.errorCode),
-  }
-  return promised(world.promises, (done) => {
-    new CoordinatorCalls(services, groupId).call(call, (failure, response, isUnknown) => {
-      if (response === undefined) return done(undefined, failure!)
-      const code = response.results[0]?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR
-      if (code === errorCode.NONE) return done(undefined, { kind: 'ok', value: undefined })
-      const refused = failureOfCode(code, `deleting the group ${groupId}`, null)
-      done(undefined, isUnknown ? afterIndefinite(refused) : refused)
-    })
+  const codesOf = ({ results }: Decoded<typeof apis.deleteGroups.response>) => results.map((result) => result.errorCode)
+  const call = { api: apis.deleteGroups, body: { groupsNames: [groupId] }, codesOf }
+  return new CoordinatorCalls(services, groupId).ask(call, (response, isUnknown) => {
+    const code = response.results[0]?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR
+    if (code === errorCode.NONE) return { kind: 'ok', value: undefined }
+    const refused = failureOfCode(code, `deleting the group ${groupId}`, null)
+    return isUnknown ? afterIndefinite(refused) : refused
   })
 }

@@ -5,7 +5,6 @@ import { errorCode } from '../../protocol/errors.ts'
 import type { Decoded } from '../../protocol/schema.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import { getOrInsert } from '../../world/maps.ts'
-import { promised } from '../../world/promises.ts'
 import { CoordinatorCalls } from '../coordinator-calls.ts'
 import { afterIndefinite, amongOthers, failureOfCode, type Outcome } from '../outcomes.ts'
 import type { Services } from '../services.ts'
@@ -37,19 +36,15 @@ export function shareGroupOffsets(services: Services, groupId: string): Promise<
       (each) => each.errorCode,
     )
   const body = { groups: [{ groupId, topics: null }] }
-  const call = { api: apis.describeShareGroupOffsets, body, timeoutMs: services.settings.defaultApiTimeoutMs, codesOf }
-  return promised(services.world.promises, (done) => {
-    new CoordinatorCalls(services, groupId).call(call, (failure, response) => {
-      if (response === undefined) return done(undefined, failure!)
-      const code = codesOf(response).find((each) => each !== errorCode.NONE)
-      if (code !== undefined)
-        return done(undefined, failureOfCode(code, `reading the offsets of the group ${groupId}`, null))
-      const value = partitionsOf(response).flatMap(
-        ({ topic, topicId, partitionIndex: partition, startOffset: offset, leaderEpoch, lag }) =>
-          offset < 0 ? [] : { topic, topicId, partition, offset, leaderEpoch, lag: lag < 0 ? null : lag },
-      )
-      done(undefined, { kind: 'ok', value })
-    })
+  const call = { api: apis.describeShareGroupOffsets, body, codesOf }
+  return new CoordinatorCalls(services, groupId).ask(call, (response) => {
+    const code = codesOf(response).find((each) => each !== errorCode.NONE)
+    if (code !== undefined) return failureOfCode(code, `reading the offsets of the group ${groupId}`, null)
+    const value = partitionsOf(response).flatMap(
+      ({ topic, topicId, partitionIndex: partition, startOffset: offset, leaderEpoch, lag }) =>
+        offset < 0 ? [] : { topic, topicId, partition, offset, leaderEpoch, lag: lag < 0 ? null : lag },
+    )
+    return { kind: 'ok', value }
   })
 }
 
@@ -67,21 +62,13 @@ export function setShareGroupOffsets(
   const call = {
     api: apis.alterShareGroupOffsets,
     body: { groupId, topics: Array.from(byTopic, ([topicName, partitions]) => ({ topicName, partitions })) },
-    timeoutMs: services.settings.defaultApiTimeoutMs,
     codesOf: (response: Altered) => resultsOf(response).map((each) => each.errorCode),
   }
-  return promised(services.world.promises, (done) => {
-    new CoordinatorCalls(services, groupId).call(call, (failure, response, isUnknown) => {
-      if (response === undefined) return done(undefined, failure!)
-      const failed = resultsOf(response).find((each) => each.errorCode !== errorCode.NONE)
-      if (failed === undefined) return done(undefined, { kind: 'ok', value: undefined })
-      const refused = failureOfCode(
-        failed.errorCode,
-        `setting the offsets of the group ${groupId}`,
-        failed.errorMessage,
-      )
-      const ofPartitions = call.codesOf(response).slice(1)
-      done(undefined, isUnknown ? afterIndefinite(refused) : amongOthers(refused, ofPartitions))
-    })
+  return new CoordinatorCalls(services, groupId).ask(call, (response, isUnknown) => {
+    const failed = resultsOf(response).find((each) => each.errorCode !== errorCode.NONE)
+    if (failed === undefined) return { kind: 'ok', value: undefined }
+    const refused = failureOfCode(failed.errorCode, `setting the offsets of the group ${groupId}`, failed.errorMessage)
+    const ofPartitions = call.codesOf(response).slice(1)
+    return isUnknown ? afterIndefinite(refused) : amongOthers(refused, ofPartitions)
   })
 }

@@ -7,6 +7,7 @@
 
 import { NO_LEADER } from '../../protocol/constants.ts'
 import type { Timer } from '../../world/clock.ts'
+import { getOrInsert } from '../../world/maps.ts'
 import { promised } from '../../world/promises.ts'
 import { clientFailure, type Failure, type Outcome } from '../outcomes.ts'
 import type { Services } from '../services.ts'
@@ -177,8 +178,7 @@ export class ShareConsumer {
       const topic = metadata.nameOf(topicId) ?? ''
       for (const partition of partitions) {
         const leader = metadata.leaderOf(topic, partition)
-        const targets = byLeader.get(leader) ?? new Map<string, ShareTarget>()
-        byLeader.set(leader, targets.set(targetKey(topicId, partition), { topic, topicId, partition }))
+        getOrInsert(byLeader, leader, () => new Map()).set(targetKey(topicId, partition), { topic, topicId, partition })
       }
     }
     return byLeader

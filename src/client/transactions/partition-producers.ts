@@ -3,9 +3,8 @@
 import { apis } from '../../protocol/apis.ts'
 import { errorCode, isRetriable } from '../../protocol/errors.ts'
 import type { Decoded, Message } from '../../protocol/schema.ts'
-import { promised } from '../../world/promises.ts'
 import { describeTopics } from '../admin.ts'
-import { type ApiCall, callApi } from '../api-call.ts'
+import { type ApiCall, askApi } from '../api-call.ts'
 import { afterIndefinite, clientFailure, type Failure, failureOfCode, type Outcome } from '../outcomes.ts'
 import { type Services, wantedUntilUs } from '../services.ts'
 import type { TopicPartition } from '../topic-partition.ts'
@@ -102,7 +101,7 @@ function callLeader<Request extends Message, Response extends Message>(
   { topic, partition }: TopicPartition,
   { action, api, body, codeOf }: LeaderCall<Request, Response>,
 ): Promise<Outcome<Decoded<Response>>> {
-  const { world, metadata, refresher, settings } = services
+  const { world, metadata, refresher } = services
   const leader = (): number => metadata.leaderOf(topic, partition)
   const codeIn = (response: Decoded<Response>): number => codeOf(response) ?? errorCode.UNKNOWN_SERVER_ERROR
   const findNode = (found: (problem: string | Failure | undefined) => void): void => {
@@ -112,13 +111,9 @@ function callLeader<Request extends Message, Response extends Message>(
     )
   }
   const isFinal = (response: Decoded<Response>): boolean => !isRetriable(codeIn(response))
-  const call = { api, body, findNode, pickNode: leader, isFinal, timeoutMs: settings.defaultApiTimeoutMs }
-  return promised(world.promises, (done) => {
-    callApi(services, call, (failure, response, isUnknown) => {
-      if (response === undefined) return done(undefined, failure!)
-      if (codeIn(response) === errorCode.NONE) return done(undefined, { kind: 'ok', value: response })
-      const refused = failureOfCode(codeIn(response), `${action} of ${topic}-${partition}`, null)
-      done(undefined, isUnknown ? afterIndefinite(refused) : refused)
-    })
+  return askApi(services, { api, body, findNode, pickNode: leader, isFinal }, (response, isUnknown) => {
+    if (codeIn(response) === errorCode.NONE) return { kind: 'ok', value: response }
+    const refused = failureOfCode(codeIn(response), `${action} of ${topic}-${partition}`, null)
+    return isUnknown ? afterIndefinite(refused) : refused
   })
 }

@@ -2,10 +2,11 @@
 
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
+import type { Decoded } from '../../protocol/schema.ts'
 import { checkedOptions } from '../../world/checked-options.ts'
 import type { FieldKinds } from '../../world/field-problem.ts'
 import { promised } from '../../world/promises.ts'
-import { callApi } from '../api-call.ts'
+import { askApi } from '../api-call.ts'
 import { CoordinatorCalls } from '../coordinator-calls.ts'
 import { clientFailure, failureOfCode, type Outcome } from '../outcomes.ts'
 import type { ProducerIdAndEpoch } from '../partition-queue.ts'
@@ -42,6 +43,8 @@ export interface TransactionDescription extends TransactionListing {
   readonly partitions: readonly TopicPartition[]
 }
 
+type Described = Decoded<typeof apis.describeTransactions.response>
+
 const filterFields: FieldKinds<TransactionFilter> = {
   states: 'a list',
   producerIds: 'a list',
@@ -69,36 +72,26 @@ export function describeTransaction(
   transactionalId: string,
 ): Promise<Outcome<TransactionDescription>> {
   const calls = new CoordinatorCalls(services, transactionalId, 'transaction')
-  return promised(services.world.promises, (done) => {
-    calls.call(
-      {
-        api: apis.describeTransactions,
-        body: { transactionalIds: [transactionalId] },
-        timeoutMs: services.settings.defaultApiTimeoutMs,
-        codesOf: ({ transactionStates }) => transactionStates.map((state) => state.errorCode),
-      },
-      (failure, response) => {
-        if (response === undefined) return done(undefined, failure!)
-        const found = response.transactionStates[0]
-        if (found?.errorCode !== errorCode.NONE) {
-          const code = found?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR
-          return done(undefined, failureOfCode(code, `describing the transactional id ${transactionalId}`, null))
-        }
-        const value = {
-          transactionalId,
-          coordinator: calls.node!,
-          state: found.transactionState,
-          producerId: found.producerId,
-          producerEpoch: found.producerEpoch,
-          timeoutMs: found.transactionTimeoutMs,
-          startTimeMs: found.transactionStartTimeMs < 0 ? undefined : found.transactionStartTimeMs,
-          partitions: found.topics.flatMap(({ topic, partitions }) =>
-            partitions.map((partition) => ({ topic, partition })),
-          ),
-        }
-        done(undefined, { kind: 'ok', value })
-      },
-    )
+  const codesOf = ({ transactionStates }: Described) => transactionStates.map((state) => state.errorCode)
+  const call = { api: apis.describeTransactions, body: { transactionalIds: [transactionalId] }, codesOf }
+  return calls.ask(call, ({ transactionStates: [found] }) => {
+    if (found?.errorCode !== errorCode.NONE) {
+      const code = found?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR
+      return failureOfCode(code, `describing the transactional id ${transactionalId}`, null)
+    }
+    const value = {
+      transactionalId,
+      coordinator: calls.node!,
+      state: found.transactionState,
+      producerId: found.producerId,
+      producerEpoch: found.producerEpoch,
+      timeoutMs: found.transactionTimeoutMs,
+      startTimeMs: found.transactionStartTimeMs < 0 ? undefined : found.transactionStartTimeMs,
+      partitions: found.topics.flatMap(({ topic, partitions }) =>
+        partitions.map((partition) => ({ topic, partition })),
+      ),
+    }
+    return { kind: 'ok', value }
   })
 }
 
@@ -137,24 +130,19 @@ function listAt(
     pickNode: () => coordinator,
     isFinal: (response: { readonly errorCode: number }) =>
       response.errorCode !== errorCode.COORDINATOR_LOAD_IN_PROGRESS,
-    timeoutMs: services.settings.defaultApiTimeoutMs,
   }
-  return promised(services.world.promises, (done) => {
-    callApi(services, call, (failure, response) => {
-      if (response === undefined) return done(undefined, failure!)
-      const { errorCode: code, unknownStateFilters, transactionStates } = response
-      if (code !== errorCode.NONE) return done(undefined, failureOfCode(code, 'listing the transactions', null))
-      if (unknownStateFilters.length > 0) {
-        const message = `no transaction state is called ${unknownStateFilters.join(' or ')}; use names such as Ongoing and CompleteCommit`
-        return done(undefined, clientFailure('definite', 'INVALID_STATE', message))
-      }
-      const value = transactionStates.map(({ transactionalId, producerId, transactionState: state }) => ({
-        transactionalId,
-        producerId,
-        state,
-        coordinator,
-      }))
-      done(undefined, { kind: 'ok', value })
-    })
+  return askApi(services, call, ({ errorCode: code, unknownStateFilters, transactionStates }) => {
+    if (code !== errorCode.NONE) return failureOfCode(code, 'listing the transactions', null)
+    if (unknownStateFilters.length > 0) {
+      const message = `no transaction state is called ${unknownStateFilters.join(' or ')}; use names such as Ongoing and CompleteCommit`
+      return clientFailure('definite', 'INVALID_STATE', message)
+    }
+    const value = transactionStates.map(({ transactionalId, producerId, transactionState: state }) => ({
+      transactionalId,
+      producerId,
+      state,
+      coordinator,
+    }))
+    return { kind: 'ok', value }
   })
 }

@@ -46,19 +46,14 @@ function firstUnfinished(services: Services, key: SharePartitionKey, leaderEpoch
   const call = {
     api: apis.readShareGroupState,
     body: { groupId, topics: [{ topicId, partitions: [{ partition, leaderEpoch }] }] },
-    timeoutMs: services.settings.defaultApiTimeoutMs,
     codesOf: (response: Response) => [stateOf(response).errorCode],
   }
-  return new Promise((resolve) => {
-    new CoordinatorCalls(services, shareStateId(key), 'share').call(call, (failure, response) => {
-      if (response === undefined) return resolve(failure!)
-      const { errorCode: code, errorMessage, startOffset, stateBatches } = stateOf(response)
-      if (code !== errorCode.NONE)
-        return resolve(failureOfCode(code, `reading the state of the group ${groupId}`, errorMessage))
-      let value = startOffset
-      for (const { firstOffset, lastOffset, deliveryState } of stateBatches)
-        if (firstOffset === value && LOADED_STATES[deliveryState] !== 'available') value = lastOffset + 1
-      resolve({ kind: 'ok', value })
-    })
+  return new CoordinatorCalls(services, shareStateId(key), 'share').ask(call, (response) => {
+    const { errorCode: code, errorMessage, startOffset, stateBatches } = stateOf(response)
+    if (code !== errorCode.NONE) return failureOfCode(code, `reading the state of the group ${groupId}`, errorMessage)
+    let value = startOffset
+    for (const { firstOffset, lastOffset, deliveryState } of stateBatches)
+      if (firstOffset === value && LOADED_STATES[deliveryState] !== 'available') value = lastOffset + 1
+    return { kind: 'ok', value }
   })
 }

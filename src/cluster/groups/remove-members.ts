@@ -22,12 +22,7 @@ export function removeMembers(
   done: (failure: Failure | undefined) => void,
 ): void {
   const members = removed.map(({ memberId, instanceId }) => ({ memberId, groupInstanceId: instanceId, reason }))
-  const call = {
-    api: apis.leaveGroup,
-    body: { groupId, members },
-    timeoutMs: TIMEOUT_MS,
-    codesOf,
-  }
+  const call = { api: apis.leaveGroup, body: { groupId, members }, timeoutMs: TIMEOUT_MS, codesOf }
   new CoordinatorCalls(services, groupId).call(call, done)
 }
 
@@ -48,7 +43,6 @@ export async function removeShareMember(
     api: apis.shareAcknowledge,
     body: { groupId, memberId, shareSessionEpoch: SHARE_SESSION_EPOCH.close, topics: [] },
     timeoutMs: TIMEOUT_MS,
-    isFinal: () => true,
   }
   await new Promise<void>((done) => services.refresher.refresh(() => done()))
   const reachable = cluster.brokers.filter(

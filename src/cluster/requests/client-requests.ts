@@ -93,9 +93,8 @@ export class ClientRequests {
     const isFirstHeartbeat = isGroupHeartbeat(api.name) && body['memberEpoch'] === 0
     if (api.key === apis.joinGroup.key || isFirstHeartbeat) this.#fetched.delete(clientId)
     if (!isFetch(api.name)) return
-    const fetched = this.#fetched.get(clientId) ?? new Set()
+    const fetched = this.#fetched.getOrInsert(clientId, new Set())
     for (const { topic, partition } of partitions()) fetched.add(`${topic}-${partition}`)
-    this.#fetched.set(clientId, fetched)
     if (this.#fetched.size > FETCHERS_MAX) this.#fetched.delete(this.#fetched.keys().next().value!)
   }
 }

@@ -6,6 +6,7 @@
  */
 
 import type { ConsumedRecord } from '../../client/fetched-records.ts'
+import { jsonIn } from '../../world/caught.ts'
 import { checkFields, type FieldKinds } from '../checked-fields.ts'
 
 /** Text, bytes, null, an asymmetric matcher of a test framework, or an object that is compared as JSON. */
@@ -95,10 +96,6 @@ function decodeNullable(bytes: Uint8Array | null): string | null {
 
 /** Parses the text as JSON. Returns the text itself if it is not JSON. */
 function parsed(text: string | null): unknown {
-  try {
-    return JSON.parse(text ?? 'null')
-  } catch (error) {
-    if (error instanceof SyntaxError) return text
-    throw error
-  }
+  const value = jsonIn(text ?? 'null')
+  return value === undefined ? text : value
 }

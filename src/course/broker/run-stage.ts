@@ -1,7 +1,6 @@
 /** Runs one stage on fresh brokers, and explains its first failure. No process, socket or file is left afterwards. */
 
 import { type Bilingual, inBoth, type Language } from '../../lab/bilingual.ts'
-import { getOrInsert } from '../../world/maps.ts'
 import { shortened } from '../checker/verdict.ts'
 import type { Stage } from './checks/stage.ts'
 import { Cluster } from './cluster/cluster.ts'
@@ -39,7 +38,7 @@ export async function runStage(
 ): Promise<StageResult> {
   const printed = new Map<number, string[]>()
   const onLine = (id: number, line: string): void => {
-    const lines = getOrInsert(printed, id, () => [])
+    const lines = printed.getOrInsert(id, [])
     if (lines.push(line.slice(0, PRINTED_LENGTH_MAX)) > PRINTED_LINES_MAX) lines.shift()
   }
   const patience = new Patience(CHECK_SECONDS)

@@ -10,7 +10,6 @@
 import { basename, dirname, join, resolve } from 'node:path'
 import { likeliest, type PlatformName, platformNameOf, studentNumberIn } from '../../lab/node/grade/senders.ts'
 import type { SubmittedFile } from '../../lab/node/grade/submitted-files.ts'
-import { getOrInsert } from '../../world/maps.ts'
 import { assignmentNamed } from '../assignments/table.ts'
 import { MARKER } from '../folder/course-folder.ts'
 import { isMarker, labelIn, type SolutionName, solutionNameOf, withoutCopy } from './solution-files.ts'
@@ -78,7 +77,7 @@ export function ownersOf(
   for (const each of placed) {
     const label = isShared(each) ? each.solution?.label : ''
     const key = keyOf(each)
-    getOrInsert(groups, key, () => []).push(label ? { ...each, home: each.file.path } : each)
+    groups.getOrInsert(key, []).push(label ? { ...each, home: each.file.path } : each)
   }
   const hasWork = (group: readonly Placed[]): boolean => group.some(({ solution, name }) => solution || isMarker(name))
   const kept = [...groups].flatMap(([key, group]) => (key !== undefined && hasWork(group) ? [group] : []))

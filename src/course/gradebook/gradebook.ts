@@ -8,7 +8,6 @@
 import type { Bilingual } from '../../lab/bilingual.ts'
 import { isAboutIdenticalWork } from '../../lab/node/grade/identical.ts'
 import { InvalidPaths } from '../../lab/node/grade/problems.ts'
-import { getOrInsert } from '../../world/maps.ts'
 import { assignments } from '../assignments/table.ts'
 import { PROJECT_NAME } from '../broker/project/project-file.ts'
 import { notStarted } from '../folder/course-folder.ts'
@@ -68,7 +67,7 @@ export function gradebookOf(students: readonly Enrolled[], results: readonly Res
   for (const result of results.filter(counts).flatMap(({ rows }) => rows)) {
     const found = match(result)
     if ('problem' in found) unmatched.push({ result, problem: found.problem })
-    else getOrInsert(own, found.student, () => []).push({ ...result, doubts: [...found.doubts, ...result.doubts] })
+    else own.getOrInsert(found.student, []).push({ ...result, doubts: [...found.doubts, ...result.doubts] })
   }
   return { parts, entries: students.map((student) => entryOf(student, own.get(student) ?? [], parts)), unmatched }
 }

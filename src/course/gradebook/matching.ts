@@ -3,7 +3,6 @@
 import { type Bilingual, inBoth } from '../../lab/bilingual.ts'
 import { partsOf } from '../../lab/node/grade/senders.ts'
 import { studentNumberOf } from '../../lab/sharing/student.ts'
-import { getOrInsert } from '../../world/maps.ts'
 import type { Result } from './results.ts'
 import type { Enrolled } from './roster.ts'
 
@@ -111,6 +110,6 @@ function indexOf(
 ): (key: string) => readonly Enrolled[] {
   const index = new Map<string, Enrolled[]>()
   for (const student of students)
-    for (const key of new Set(keysOf(student))) if (key !== '') getOrInsert(index, key, () => []).push(student)
+    for (const key of new Set(keysOf(student))) if (key !== '') index.getOrInsert(key, []).push(student)
   return (key) => index.get(key) ?? []
 }

@@ -6,6 +6,7 @@
 import { createReadStream } from 'node:fs'
 import type { IncomingMessage } from 'node:http'
 import type { Readable } from 'node:stream'
+import { jsonIn } from '../../world/caught.ts'
 import { messageOf } from '../../world/message-of.ts'
 import { NetworkError } from '../../world/network.ts'
 import type { TokenEndpoint, TokenFailure } from '../../world/token-endpoint.ts'
@@ -96,11 +97,7 @@ async function readResponseBody(stream: Readable): Promise<string> {
 
 /** Text that is not a JSON object has no fields. */
 function fieldsOf(text: string): Fields {
-  try {
-    return Object(JSON.parse(text.trim()))
-  } catch {
-    return {}
-  }
+  return Object(jsonIn(text.trim()))
 }
 
 /** The shortest lifetime that is stated. The clock of the issuer may differ from ours. */

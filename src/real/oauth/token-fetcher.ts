@@ -16,8 +16,7 @@ export function tokenFetcher(life: Life, clock: Clock): Cryptography['fetchToken
   return (endpoint, done) => {
     if (life.isOver) return
     const key = JSON.stringify(endpoint)
-    const cache = caches.get(key) ?? cacheOf(endpoint, life, clock)
-    caches.set(key, cache)
+    const cache = caches.getOrInsertComputed(key, () => cacheOf(endpoint, life, clock))
     if (caches.size > ENDPOINTS_MAX) caches.delete(caches.keys().next().value!)
     cache.get((token) => life.later(() => done(token)))
   }

@@ -3,6 +3,7 @@
  * versions are recognized too, and so are copies. A new kind of output needs an entry here, or its command runs only once.
  */
 
+import { jsonIn } from '../../world/caught.ts'
 import { readAtMost } from '../file-start.ts'
 
 /** People keep plans as regression tests, so only a plan replaces a plan. */
@@ -40,7 +41,7 @@ const PLAN_FIELDS = ['version', 'profile', 'seed', 'nodes', 'failure']
 export function isOwnOutput(path: string, size: number, kind: OutputKind): boolean {
   const start = Buffer.from(readAtMost(path, START_BYTES)).toString()
   if (!/^[{[]/.test(start)) return kind === 'result' && STARTS.some((pattern) => pattern.test(start))
-  const json = size > JSON_BYTES_MAX ? undefined : parsed(Buffer.from(readAtMost(path, size)).toString())
+  const json = size > JSON_BYTES_MAX ? undefined : jsonIn(Buffer.from(readAtMost(path, size)).toString())
   return kind === 'plan' ? has(json, PLAN_FIELDS) : isResult(json)
 }
 
@@ -59,12 +60,4 @@ function isListOf(json: unknown, fields: readonly string[]): boolean {
 
 function has(json: unknown, fields: readonly string[]): json is Readonly<Record<string, unknown>> {
   return typeof json === 'object' && json !== null && fields.every((field) => field in json)
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
 }

@@ -6,6 +6,7 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { SocketAddress } from 'node:net'
 import { endianness } from 'node:os'
+import { unlessFailed } from '../../world/caught.ts'
 import type { Address } from '../../world/network.ts'
 
 export interface ProcessStat {
@@ -33,13 +34,14 @@ const PAGE_BYTES = 4096
 const LISTENING = '0A'
 
 /** `path` starts in `/proc`, here and below. */
-export const procText = (path: string): string | undefined => ifVisible(() => readFileSync(`/proc/${path}`, 'latin1'))
+export const procText = (path: string): string | undefined =>
+  unlessFailed(() => readFileSync(`/proc/${path}`, 'latin1'))
 
-export const procLink = (path: string): string | undefined => ifVisible(() => readlinkSync(`/proc/${path}`))
+export const procLink = (path: string): string | undefined => unlessFailed(() => readlinkSync(`/proc/${path}`))
 
 /** The numbered entries of a folder: processes, threads or file descriptors. */
 export function procIds(path = ''): readonly number[] {
-  return (ifVisible(() => readdirSync(`/proc/${path}`)) ?? []).map(Number).filter(Number.isInteger)
+  return (unlessFailed(() => readdirSync(`/proc/${path}`)) ?? []).map(Number).filter(Number.isInteger)
 }
 
 /** `id` is that of a process, or the folder of a thread. */
@@ -123,12 +125,4 @@ function* socketsWith(text: string): Generator<readonly string[]> {
 
 function openFilesOf(pid: number): readonly string[] {
   return procIds(`${pid}/fd`).flatMap((fd) => procLink(`${pid}/fd/${fd}`) ?? [])
-}
-
-function ifVisible<T>(read: () => T): T | undefined {
-  try {
-    return read()
-  } catch {
-    return undefined
-  }
 }

@@ -3,6 +3,7 @@
 import { readdirSync, statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { parse } from 'dotenv'
+import { unlessFailed } from '../../world/caught.ts'
 import { decodeFile, readAtMost } from '../file-start.ts'
 import { secrets } from './secrets.ts'
 
@@ -27,9 +28,5 @@ export function learnEnvFiles(folder: string, command: readonly string[] = []): 
 
 /** What samsa cannot read, the service cannot read either. */
 function ifReadable<T>(read: () => T): T | undefined {
-  try {
-    return read()
-  } catch {
-    return undefined
-  }
+  return unlessFailed(read)
 }

@@ -9,7 +9,6 @@
  *     any other                                   everywhere: also escaped, in base64, or cut off
  */
 
-import { getOrInsert } from '../../world/maps.ts'
 import { namedSecretsIn, namedSecretsInCommand, namedSecretsInWord } from './named-secrets.ts'
 import { readingsOf, type Span, spansThroughEscapes, withoutSpans } from './spans.ts'
 
@@ -35,7 +34,7 @@ export class Secrets {
     for (const form of readingsOf(value).flatMap(formsOf)) {
       if (this.#values.has(form) || this.#values.size === REMEMBERED_MAX) continue
       this.#values.add(form)
-      if (!COMMON.test(form)) getOrInsert(this.#byStart, form.slice(0, START_LENGTH), () => []).push(form)
+      if (!COMMON.test(form)) this.#byStart.getOrInsert(form.slice(0, START_LENGTH), []).push(form)
     }
   }
 

@@ -43,8 +43,7 @@ export function certificatesOf(options: TlsOptions, side: Side) {
 }
 
 function preparedFor(options: TlsOptions, side: Side): Prepared {
-  const sides = loaded.get(options) ?? load(options)
-  loaded.set(options, sides)
+  const sides = loaded.getOrInsertComputed(options, () => load(options))
   if (side === 'client') return sides.client
   const { entry, given } = sides.server
   if (entry === undefined) throw unusable('a TLS listener needs a private key and a certificate')

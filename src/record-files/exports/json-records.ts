@@ -3,6 +3,8 @@
  * parsing would round 64-bit ids, and because the end of a large file is missing. Only white space between tokens is removed.
  */
 
+import { jsonIn } from '../../world/caught.ts'
+
 /**
  * Returns undefined if the text is not JSON. If `isCut`, the last record may be incomplete, and is then left out. If that would drop
  * most of the text, no records are returned, because the few before it do not stand for the file.
@@ -82,10 +84,5 @@ function* tokensOf(text: string): Generator<string> {
 }
 
 export function isJson(text: string): boolean {
-  try {
-    JSON.parse(text)
-    return true
-  } catch {
-    return false
-  }
+  return jsonIn(text) !== undefined
 }

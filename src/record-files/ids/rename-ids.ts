@@ -3,7 +3,6 @@
  * different ones stay different, and the judge traces them as it does any `{n}`. Lines that share an id are events of one entity.
  */
 
-import { getOrInsert } from '../../world/maps.ts'
 import { FileError } from '../file-error.ts'
 import type { SampleLine } from '../sample-lines.ts'
 import { canBeId, formOf, type IdForm, isDistinctive } from './id-forms.ts'
@@ -97,7 +96,7 @@ function withSharedKeys(lines: readonly ReadLine[]): readonly ReadLine[] {
 function idsOf(lines: readonly ReadLine[]): ReadonlyMap<string, Id> {
   const ids = new Map<string, Id>()
   const add = (leaf: Leaf, { subject, line }: ReadLine) => {
-    const id = getOrInsert(ids, leaf.text, () => ({
+    const id = ids.getOrInsertComputed(leaf.text, () => ({
       index: ids.size,
       form: formOf(leaf.text),
       nouns: new Set<string>(),
@@ -147,7 +146,7 @@ function renamedLine({ line, leaves, chosen, isRequest }: ReadLine, ids: Readonl
 function withEntities(lines: readonly SampleLine[]): readonly SampleLine[] {
   const idsByLine = lines.map(({ template }) => [...new Set([...template.matchAll(ID)].map(([, id]) => Number(id)))])
   const linesById = new Map<number, number[]>()
-  for (const [at, ids] of idsByLine.entries()) for (const id of ids) getOrInsert(linesById, id, () => []).push(at)
+  for (const [at, ids] of idsByLine.entries()) for (const id of ids) linesById.getOrInsert(id, []).push(at)
   const entities = new Map<number, number>()
   for (const [first, sharing] of linesById) {
     if (sharing.length === 1 || entities.has(sharing[0]!)) continue

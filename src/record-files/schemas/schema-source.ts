@@ -6,6 +6,7 @@
 import { readdirSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { isArray, isObject, type Json, jsonText, parseJson, SchemaError } from '../../services/registry/json.ts'
+import { unlessThrown } from '../../world/caught.ts'
 import { FileError } from '../file-error.ts'
 import { readText } from '../text-file.ts'
 import type { SampleSchema } from './registration.ts'
@@ -86,12 +87,7 @@ function isJsonSchema(json: Json, path: string): boolean {
 }
 
 function jsonOf(text: string): Json | undefined {
-  try {
-    return parseJson(text, { allowsComments: true })
-  } catch (error) {
-    if (error instanceof SchemaError) return undefined
-    throw error
-  }
+  return unlessThrown(SchemaError, () => parseJson(text, { allowsComments: true }))
 }
 
 /** An export names the subject and the version of each reference, and a file beside it may be the export of that. */

@@ -6,7 +6,6 @@ import { commandWords, readDockerfile } from '../../project/dockerfile.ts'
 import { ProjectError } from '../../project/project-error.ts'
 import { filesIn, foldersUpToRoot, isFile, readText } from '../../project/project-files.ts'
 import { expanded, type Variables } from '../../project/variables.ts'
-import { getOrInsert } from '../../world/maps.ts'
 import { type FoundProgram, type Image, SourceTree, type Start } from './found-program.ts'
 import { goPrograms } from './go.ts'
 import { jobSignOf } from './jobs.ts'
@@ -68,7 +67,7 @@ function imagesOf(programs: readonly FoundProgram[]): readonly (Image | undefine
     const file = start?.dockerfile ?? join(folder, 'Dockerfile')
     return start?.dockerfile === undefined && taken.has(file)
       ? undefined
-      : getOrInsert(images, file, () => imageOf(file))
+      : images.getOrInsertComputed(file, () => imageOf(file))
   })
 }
 

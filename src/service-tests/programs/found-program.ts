@@ -7,7 +7,6 @@ import { readEnvFile } from '../../project/env-files/env-file.ts'
 import { filesBelow, isFile, isInside, readText } from '../../project/project-files.ts'
 import type { ProgramFiles, Setting } from '../../project/settings/setting.ts'
 import type { Variables } from '../../project/variables.ts'
-import { getOrInsert } from '../../world/maps.ts'
 import { codeSettings, withoutComments } from './settings/code-settings.ts'
 
 export interface FoundProgram extends ProgramFiles {
@@ -73,26 +72,26 @@ export class SourceTree {
     )
     for (const path of this.files)
       for (let folder = dirname(path); folder.length > root.length; folder = dirname(folder))
-        getOrInsert(this.#below, folder, () => []).push(path)
+        this.#below.getOrInsert(folder, []).push(path)
   }
 
   /** Code comes without its comments. A missing file is empty. */
   readonly textOf = (path: string): string =>
-    getOrInsert(this.#texts, path, () =>
+    this.#texts.getOrInsertComputed(path, () =>
       isFile(path) && statSync(path).size <= FILE_BYTES_MAX ? withoutComments(readText(path), path) : '',
     )
 
   /** Those in a file of code. */
   readonly settingsOf = (path: string): readonly Setting[] =>
-    getOrInsert(this.#settings, path, () => codeSettings(this.textOf(path), path))
+    this.#settings.getOrInsertComputed(path, () => codeSettings(this.textOf(path), path))
 
   /** The variables of an env file, as a program in `folder` reads them. @throws {ProjectError} */
   envOf(path: string, folder: string): Variables {
-    return getOrInsert(this.#variables, `${path}\0${folder}`, () => readEnvFile(path, {}, folder))
+    return this.#variables.getOrInsertComputed(`${path}\0${folder}`, () => readEnvFile(path, {}, folder))
   }
 
   named(pattern: RegExp, folder = this.root): readonly string[] {
-    return getOrInsert(this.#named, `${pattern} ${folder}`, () => {
+    return this.#named.getOrInsertComputed(`${pattern} ${folder}`, () => {
       const files = this.#below.get(folder) ?? (isInside(this.root, folder) ? this.files : [])
       return files.filter((path) => pattern.test(basename(path)))
     })

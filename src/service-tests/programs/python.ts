@@ -2,7 +2,6 @@
 
 import { basename, dirname, join } from 'node:path'
 import { foldersUpToRoot, isFile, isInside } from '../../project/project-files.ts'
-import { getOrInsert } from '../../world/maps.ts'
 import { type FoundProgram, pathFrom, type SourceTree, type Start, withImports } from './found-program.ts'
 
 interface Launch {
@@ -71,7 +70,7 @@ class Modules {
   }
 
   readonly importsOf = (path: string): readonly string[] =>
-    getOrInsert(this.#imports, path, () =>
+    this.#imports.getOrInsertComputed(path, () =>
       this.namesIn(path).flatMap(
         (name) =>
           this.rootsOf(path)

@@ -4,7 +4,6 @@
  */
 
 import { basename, dirname } from 'node:path'
-import { getOrInsert } from '../../world/maps.ts'
 import type { FoundProgram, SourceTree } from './found-program.ts'
 
 /** A function, a class without its methods, a method, a variable of a module, or the rest of a file. */
@@ -45,10 +44,10 @@ export class ReachedCode {
   of({ sources, command, bindsVariables }: FoundProgram): readonly string[] {
     const texts = sources.map(this.#tree.textOf)
     if (bindsVariables && (command.includes('-jar') || SCANS_CLASSES.test(texts[0]!))) return texts
-    const all = sources.flatMap((path) => getOrInsert(this.#definitions, path, () => this.#definitionsIn(path)))
+    const all = sources.flatMap((path) => this.#definitions.getOrInsertComputed(path, () => this.#definitionsIn(path)))
     const locals = new Set(all.flatMap(({ path, name, owner }) => (owner === undefined ? localKey(path, name) : [])))
     const waiting = new Map<string, Definition[]>()
-    for (const each of all) for (const key of this.#keysOf(each).flat()) getOrInsert(waiting, key, () => []).push(each)
+    for (const each of all) for (const key of this.#keysOf(each).flat()) waiting.getOrInsert(key, []).push(each)
     const mentioned = new Set<string>()
     const reached = new Set(all.filter(({ path, name }) => path === sources[0] || name === '' || isInit(path, name)))
     let isApplication = false

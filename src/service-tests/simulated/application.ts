@@ -11,7 +11,6 @@ import { APPLICATION, type Plan, type PlannedApplication, RUN_OPERATION } from '
 import type { Program } from '../../sim/programs/program.ts'
 import { type SimulateOptions, simulate } from '../../sim/run/simulate.ts'
 import type { RunResult } from '../../sim/run/verdict.ts'
-import { getOrInsert } from '../../world/maps.ts'
 import { applicationCounter, RUNS_WITHOUT_EFFECTS } from './application-counters.ts'
 import { ApplicationError } from './application-error.ts'
 import { ApplicationCode } from './code/application-code.ts'
@@ -101,7 +100,7 @@ export class Application {
    * @throws {ApplicationError}
    */
   learned({ busyMs, quietMs, timerMs, backlog, groups }: PlannedApplication, host: Host): Promise<Learned> {
-    return getOrInsert(this.#learned, JSON.stringify([busyMs, timerMs, backlog, groups]), async () => {
+    return this.#learned.getOrInsertComputed(JSON.stringify([busyMs, timerMs, backlog, groups]), async () => {
       const simulation = await this.definition()
       // A service that is never idle gets time instead.
       const waits =
@@ -213,7 +212,7 @@ function coverageOf(
   { application, faults }: Plan,
 ): RunResult['coverage'] {
   const cell = faults.every(({ id }) => result.reached.faults.includes(id)) ? application?.cell : undefined
-  const isComplete = result.violations.every(({ kind }) => kind === 'liveness')
+  const isSafe = result.violations.every(({ kind }) => kind === 'liveness')
   const [hidden] = running.participation.parts.flatMap(({ hiddenError }) => hiddenError ?? [])
   const ofCell =
     hidden === undefined ? applicationCounter('cell', String(cell)) : applicationCounter('hidden', `${cell} ${hidden}`)
@@ -222,8 +221,8 @@ function coverageOf(
     ...warnings.all.map((warning) => applicationCounter('warning', secrets.hide(warning))),
     ...([...running.steps.values()].some(({ step }) => step === 'effect') ? [] : [RUNS_WITHOUT_EFFECTS]),
     ...(running.comparison?.remarkCounters() ?? []),
-    ...(isComplete ? running.participation.describe() : []).map((clause) => applicationCounter('idle', clause)),
-    ...(isComplete ? running.describeUnused() : []).map((clause) => applicationCounter('unused', clause)),
+    ...(isSafe ? running.participation.describe() : []).map((clause) => applicationCounter('idle', clause)),
+    ...(isSafe ? running.describeUnused() : []).map((clause) => applicationCounter('unused', clause)),
   ]
   return new Map([...result.coverage, ...counters.map((counter) => [counter, 1] as const)])
 }

@@ -77,7 +77,7 @@ export async function rehearse(
     )
   }
   const { message, process } = withItsCause(mistake, run.running.participation)
-  const failed = mistake.isOfStandstill || process !== undefined ? await recorded() : undefined
+  const failed = mistake.isOfStuckRun || process !== undefined ? await recorded() : undefined
   const log = process === undefined ? [] : logOf(process, failed!)
   const step = failed && (await nextStep(failed))
   // The message has the error of a failed start already.
@@ -148,7 +148,7 @@ function mistakeIn({ result, running }: ApplicationRun, { code, file }: Applicat
     if (exit === undefined || exit.code === 0 || workers.has(process)) continue
     return {
       process,
-      isOfStandstill: true,
+      isOfStuckRun: true,
       message: `${name} fails before it has done anything, although no fault was injected: it ${describeExit(exit, code)}`,
     }
   }
@@ -172,7 +172,7 @@ function mistakeIn({ result, running }: ApplicationRun, { code, file }: Applicat
   const idle = running.participation.idle[0]
   const message = `${file}: no process has sent a record, committed an offset or called an effect, so the checks would pass without testing anything`
   const advice = idle?.isConsumer === false ? `as for ${idle.name}, ${START_IT}` : 'add a process that sends the input'
-  return { process: idle?.name, isOfStandstill: true, message: `${message}; ${advice}` }
+  return { process: idle?.name, isOfStuckRun: true, message: `${message}; ${advice}` }
 }
 
 /** A failing check says more than an idle process does, so it is left to the campaign. */
@@ -202,7 +202,7 @@ async function idleMistakeIn(
 /** A request that the brokers do not support explains why nothing works, so any other advice would mislead. */
 function withItsCause(mistake: Mistake, { parts }: Participation): Mistake {
   const refused = parts.find(({ unsupported }) => unsupported !== undefined)
-  if (refused === undefined || mistake.isOfStandstill !== true) return mistake
+  if (refused === undefined || mistake.isOfStuckRun !== true) return mistake
   return { process: refused.name, message: refused.unsupported! }
 }
 

@@ -6,6 +6,7 @@
 
 import type { CommittedOffset } from '../../client/group/committed-offsets.ts'
 import { partitionName } from '../../client/topic-partition.ts'
+import { getOrInsert } from '../../world/maps.ts'
 import { type MirrorContext, nameFilter } from './context.ts'
 import { failureOf, MirrorError, resultOf } from './mirror-error.ts'
 import type { OffsetSyncs } from './offset-syncs.ts'
@@ -189,7 +190,6 @@ export class Checkpoints {
   }
 
   #remember(checkpoint: Checkpoint): void {
-    const ofGroup = this.#written.get(checkpoint.group) ?? new Map<string, Checkpoint>()
-    this.#written.set(checkpoint.group, ofGroup.set(partitionName(checkpoint), checkpoint))
+    getOrInsert(this.#written, checkpoint.group, () => new Map()).set(partitionName(checkpoint), checkpoint)
   }
 }

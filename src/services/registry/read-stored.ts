@@ -1,5 +1,6 @@
 /** Parses stored schemas together with the schemas that they reference. */
 
+import { unlessThrown } from '../../world/caught.ts'
 import type { Dependency, ReadableSchema, SchemaFormat, SchemaFormats } from './formats/format.ts'
 import { SchemaError } from './json.ts'
 import type { RegistryState } from './registry-state.ts'
@@ -51,7 +52,7 @@ export function readStored(
   isNormalised = false,
 ): ReadableSchema | undefined {
   const format = formatOf(formats, stored.type)
-  return unlessInvalid(() =>
+  return unlessThrown(SchemaError, () =>
     format.read(stored.schema, { dependencies: dependenciesOf(state, stored.references), isNormalised, isNew: false }),
   )
 }
@@ -74,17 +75,8 @@ export function spellingOf(
   const known = state.spellings.get(stored) ?? new Map<string, string>()
   if (known.has(key)) return known.get(key)
   const readable = readStored(state, stored, formats, isNormalised)
-  const text = form === 'plain' ? readable?.text : unlessInvalid(() => readable?.[`${form}Text`]?.())
+  const text = form === 'plain' ? readable?.text : unlessThrown(SchemaError, () => readable?.[`${form}Text`]?.())
   // It usually equals the stored text, which need not be kept twice.
   if (text !== undefined) state.spellings.set(stored, known.set(key, text === stored.schema ? stored.schema : text))
   return text
-}
-
-function unlessInvalid<T>(work: () => T): T | undefined {
-  try {
-    return work()
-  } catch (error) {
-    if (error instanceof SchemaError) return undefined
-    throw error
-  }
 }

@@ -1,11 +1,10 @@
 /** JSON texts as the bytes of records and group messages. */
 
+import { jsonIn } from '../../world/caught.ts'
+import { isObject } from '../../world/checks.ts'
+
 /** Undefined unless the text is a JSON object. */
 export function parsedObject(text: string): Readonly<Record<string, unknown>> | undefined {
-  try {
-    const value: unknown = JSON.parse(text)
-    return typeof value === 'object' && value !== null && !Array.isArray(value) ? { ...value } : undefined
-  } catch {
-    return undefined
-  }
+  const value = jsonIn(text)
+  return isObject(value) ? { ...value } : undefined
 }

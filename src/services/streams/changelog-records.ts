@@ -14,6 +14,7 @@
 import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import type { ProducerIdAndEpoch } from '../../client/partition-queue.ts'
 import { decodeUtf8OrEmpty } from '../../protocol/utf8.ts'
+import { jsonIn } from '../../world/caught.ts'
 import { ProcessorError } from './processor-error.ts'
 
 export interface ChangelogRecord {
@@ -104,10 +105,6 @@ export function isCount(value: unknown): value is number {
 
 /** Returns undefined unless the text is a JSON array. */
 export function parseList(text: string): readonly unknown[] | undefined {
-  try {
-    const parsed: unknown = JSON.parse(text)
-    return Array.isArray(parsed) ? parsed : undefined
-  } catch {
-    return undefined
-  }
+  const parsed = jsonIn(text)
+  return Array.isArray(parsed) ? parsed : undefined
 }

@@ -10,7 +10,6 @@ import {
   readBatchHeader,
 } from '../../protocol/record-batch.ts'
 import { counted } from '../../render/figures.ts'
-import { getOrInsert } from '../../world/maps.ts'
 import type { FileContents } from '../devices/sim-disk/power-loss.ts'
 import type { Line } from './entry.ts'
 import { offsetRange } from './narration.ts'
@@ -24,11 +23,10 @@ const NO_BYTES = new Uint8Array()
  * the other files of a log that lost records. `endOf` returns a log's end offset, beyond which an append has not finished.
  */
 export function powerLossLines(before: FileContents, after: FileContents, endOf: EndOf): readonly Line[] {
-  const files = new Map<string, string[]>()
-  for (const path of new Set([...before.keys(), ...after.keys()])) {
+  const files = Map.groupBy(new Set([...before.keys(), ...after.keys()]), (path) => {
     const isMissingSegment = path.endsWith('.log') && !after.has(path)
-    getOrInsert(files, isMissingSegment ? (partitionOf(path) ?? path) : path, () => []).push(path)
-  }
+    return isMissingSegment ? (partitionOf(path) ?? path) : path
+  })
   const lines = [...files.values()].flatMap((paths) => lineOf(paths.sort(), before, after, endOf) ?? [])
   const damaged = new Set(lines.filter(({ kind }) => kind === 'cause').map(({ partition }) => partition))
   return lines.map((line) =>

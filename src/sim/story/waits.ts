@@ -2,6 +2,7 @@
 
 import { errorCode, errorName } from '../../protocol/errors.ts'
 import { firstError } from '../../protocol/response-outcome.ts'
+import { getOrInsert } from '../../world/maps.ts'
 import type { SeenRequest } from '../facts/wire-tap.ts'
 import type { Listeners } from '../model/facts.ts'
 import type { Line } from './entry.ts'
@@ -63,8 +64,6 @@ export class Waits {
 
   #exchangeOf(request: SeenRequest): Exchange {
     const key = `${request.client}/${request.server}/${request.api.key}`
-    const exchange = this.#exchanges.get(key) ?? { request, unansweredSinceUs: undefined, failure: undefined }
-    this.#exchanges.set(key, exchange)
-    return exchange
+    return getOrInsert(this.#exchanges, key, () => ({ request, unansweredSinceUs: undefined, failure: undefined }))
   }
 }

@@ -5,7 +5,7 @@ import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import type { GroupProtocol } from '../../client/group/group-options.ts'
 import type { PartitionObserver, Services } from '../../client/services.ts'
 import { decodeContent, partsOf } from '../../workloads/actor/record-content.ts'
-import { promised } from '../../world/promises.ts'
+import { sleep } from '../../world/sleep.ts'
 import type { World } from '../../world/world.ts'
 import { Availability } from './availability.ts'
 import { FOREIGN, Ledger } from './ledger.ts'
@@ -70,10 +70,7 @@ export class Session {
   }
 
   pause(ms: number): Promise<void> {
-    const { promises, clock } = this.world
-    return promised(promises, (done) => {
-      clock.setTimer(ms * 1000, () => done(undefined, undefined))
-    })
+    return sleep(this.world, ms)
   }
 
   async until(isDone: () => boolean): Promise<void> {

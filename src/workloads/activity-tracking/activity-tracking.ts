@@ -10,11 +10,12 @@
 
 import type { Consumer } from '../../client/consumer.ts'
 import type { Producer } from '../../client/producer.ts'
+import { getOrInsert } from '../../world/maps.ts'
 import { Actor, type Reading } from '../actor/actor.ts'
+import { performAll, producerFor, recordsFor } from '../actor/performer.ts'
 import { readAll } from '../actor/read-all.ts'
-import { recordValue } from '../actor/record-content.ts'
 import { timestampChanges } from '../choices/timestamp-choices.ts'
-import { batchBytes, partitionsOf } from '../choices/topic-choices.ts'
+import { partitionsOf } from '../choices/topic-choices.ts'
 import { positionsLost } from '../oracles/positions-lost.ts'
 import type { ActorSession, PlannedOperation, Workload } from '../workload.ts'
 import { UnknownOperationKind } from '../workload-errors.ts'
@@ -40,11 +41,7 @@ export const activityTracking: Workload = {
   ],
   writesRecords: true,
   generate: planActivity,
-  act: async (session, operations) => {
-    const tracking = new Tracking(session)
-    for (const operation of operations) await tracking.perform(operation)
-    tracking.close()
-  },
+  act: (session, operations) => performAll(new Tracking(session), operations),
   readAll,
   judge: (operations, removals) => [...miscounted(operations, removals), ...positionsLost(operations, removals)],
 }
@@ -82,24 +79,9 @@ class Tracking {
   }
 
   async #report(operation: PlannedOperation, style: Style): Promise<void> {
-    const { id, kind, actor, topic, partition, count, compression = 'none' } = operation
-    let producer = this.#producers.get(kind)
-    if (producer === undefined) {
-      const bounds = { batchBytes, deliveryTimeoutMs: 30_000, maxBlockMs: 10_000 }
-      producer = this.#session.client.producer({
-        ...style,
-        ...bounds,
-        ...this.#session.producerOptions,
-        compression,
-      })
-      this.#producers.set(kind, producer)
-    }
-    const timestampMs = this.#actor.nowMs()
-    const records = Array.from({ length: count }, (_, index) => ({
-      value: recordValue(id, index),
-      timestampMs,
-      key: `${actor}/${userOf(id, index)}`,
-    }))
+    const { id, kind, actor, topic, partition } = operation
+    const producer = getOrInsert(this.#producers, kind, () => producerFor(this.#session, operation, style))
+    const records = recordsFor(this.#actor, operation, (index) => `${actor}/${userOf(id, index)}`)
     await this.#actor.send(producer, { topic, partition, ...style, records })
   }
 

@@ -13,7 +13,7 @@ import { rushOf } from '../choices/rushes.ts'
 import { chooseTimestampChanges, timestampTypeSetting } from '../choices/timestamp-choices.ts'
 import { choosePartition, chooseTopics, topicKinds, withoutNulls } from '../choices/topic-choices.ts'
 import type { Acks } from '../history/operation.ts'
-import type { Choose, PlannedOperation, PlannedTopic } from '../workload.ts'
+import type { Choose, PlannedOperation, WorkloadPlan } from '../workload.ts'
 
 /** A producer's acks and idempotence settings. */
 export interface Style {
@@ -35,10 +35,7 @@ const burstMax = 20
 const pollsMax = 6
 
 /** Generates the topics and about `size` operations. */
-export function planActivity(
-  choose: Choose,
-  size: number,
-): { readonly topics: readonly PlannedTopic[]; readonly operations: readonly PlannedOperation[] } {
+export function planActivity(choose: Choose, size: number): WorkloadPlan {
   const names = ['clicks', 'views', 'searches'].slice(0, 2 + choose('topics', 0, 2))
   const topics = chooseTopics(choose, names, 3)
   const spanMs = 2000 + choose('span', 0, 18_001)

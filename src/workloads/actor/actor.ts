@@ -6,6 +6,7 @@
  * workloads decide when and why it acts.
  */
 
+import type { TopicOutcome } from '../../client/admin.ts'
 import type { Consumer, PollOutcome } from '../../client/consumer.ts'
 import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import type { Certainty } from '../../client/outcomes.ts'
@@ -201,39 +202,29 @@ export class Actor {
     const { history, client } = this.#session
     const asked = below === undefined ? {} : { below }
     const value = { key: keyOf({ topic, partition }), ...asked }
-    const token = history.invoke(this.#process, 'delete-records', { value })
+    const token = this.invoke('delete-records', { value })
     const outcome = await client.deleteRecords({ topic, partition, ...asked })
     if (outcome.kind === 'ok') history.ok(token, { ...value, lowWatermark: outcome.value })
-    else if (outcome.certainty === 'definite') history.fail(token, outcome.error)
-    else {
-      history.info(token, outcome.error)
-      this.#process = history.nextProcess(this.#process)
-    }
+    else this.complete(token, outcome)
   }
 
   async createTopic(shape: TopicShape, configs: Readonly<Record<string, string>>): Promise<void> {
-    const { history, client } = this.#session
-    const token = history.invoke(this.#process, 'create-topic', { value: shape })
-    const [outcome] = await client.createTopics([{ name: shape.topic, numPartitions: shape.partitions, configs }])
-    if (outcome?.kind === 'created') history.ok(token)
-    else if (outcome?.certainty === 'definite') history.fail(token, outcome.error)
-    else {
-      history.info(token, outcome?.error ?? 'no outcome')
-      this.#process = history.nextProcess(this.#process)
-    }
+    const token = this.invoke('create-topic', { value: shape })
+    const [outcome] = await this.#session.client.createTopics([
+      { name: shape.topic, numPartitions: shape.partitions, configs },
+    ])
+    this.#changed(token, outcome)
   }
 
   async deleteTopic(topic: string): Promise<void> {
-    const { history, client } = this.#session
-    const token = history.invoke(this.#process, 'delete-topic', { value: topic })
-    const [outcome] = await client.deleteTopics([topic])
+    const token = this.invoke('delete-topic', { value: topic })
+    const [outcome] = await this.#session.client.deleteTopics([topic])
     this.#changed(token, outcome)
   }
 
   async setConfig(value: TopicSetting): Promise<void> {
-    const { history, client } = this.#session
-    const token = history.invoke(this.#process, 'set-config', { value })
-    this.#changed(token, await client.setTopicConfigs(value.topic, { [value.setting]: value.text }))
+    const token = this.invoke('set-config', { value })
+    this.#changed(token, await this.#session.client.setTopicConfigs(value.topic, { [value.setting]: value.text }))
   }
 
   /** Sets the topic's timestamp type. If the outcome is unknown, the topic may have either type. */
@@ -280,14 +271,10 @@ export class Actor {
     return shapes
   }
 
-  #changed(token: Token<'delete-topic' | 'set-config'>, outcome: ChangeOutcome | undefined): void {
-    const { history } = this.#session
-    if (outcome?.kind === 'changed') history.ok(token)
-    else if (outcome?.certainty === 'definite') history.fail(token, outcome.error)
-    else {
-      history.info(token, outcome?.error ?? 'no outcome')
-      this.#process = history.nextProcess(this.#process)
-    }
+  #changed<F extends ActionName>(token: Token<F>, outcome: ChangeOutcome | TopicOutcome | undefined): void {
+    if (outcome === undefined) this.complete(token, { certainty: 'indefinite', error: 'no outcome' })
+    else if (outcome.kind === 'failed') this.complete(token, outcome)
+    else this.#session.history.ok(token)
   }
 
   /** The send is `ok` or `fail` only if all its records are. Offsets are recorded only for acknowledged records. */

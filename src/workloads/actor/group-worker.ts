@@ -16,6 +16,7 @@ import type { GroupConsumer, GroupPollOutcome } from '../../client/group/group-c
 import type { GroupConsumerOptions } from '../../client/group/group-options.ts'
 import type { EndOffset, TopicPartition } from '../../client/topic-partition.ts'
 import { promised } from '../../world/promises.ts'
+import { sleep } from '../../world/sleep.ts'
 import type { Token } from '../history/history.ts'
 import type { ActionName, Fields, GroupNews, MemberProfile, PolledRecord } from '../history/operation.ts'
 import type { ActorSession } from '../workload.ts'
@@ -267,21 +268,14 @@ export class GroupWorker {
   async #do(records: readonly ConsumedRecord[], ms: number): Promise<void> {
     const { group } = this.#profile
     const token = this.#begin('process', { value: records.map(asPolled), group })
-    await this.#pause(ms)
+    await sleep(this.#session.world, ms)
     if (!this.#hasEnded()) this.#session.history.ok(token)
   }
 
   /** If another member has taken its instance id, it must rejoin with a new consumer. */
   #failed(error: string): Promise<void> {
     if (error === 'FENCED_INSTANCE_ID') this.crash()
-    return this.#pause(pauseMs)
-  }
-
-  #pause(ms: number): Promise<void> {
-    const { promises, clock } = this.#session.world
-    return promised(promises, (done) => {
-      clock.setTimer(ms * 1000, () => done(undefined, undefined))
-    })
+    return sleep(this.#session.world, pauseMs)
   }
 }
 

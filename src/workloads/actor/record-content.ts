@@ -203,7 +203,6 @@ function startsWith(bytes: Uint8Array, text: string): boolean {
 }
 
 function corrupt(bytes: Uint8Array, what: string): Value {
-  let hex = ''
-  for (const byte of bytes.subarray(0, 16)) hex += byte.toString(16).padStart(2, '0')
+  const hex = Array.from(bytes.subarray(0, 16), (byte) => byte.toString(16).padStart(2, '0')).join('')
   return `corrupt: ${what}, ${bytes.length} bytes, ${hex}${bytes.length > 16 ? '…' : ''}`
 }

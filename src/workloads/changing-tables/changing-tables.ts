@@ -12,9 +12,10 @@
 import type { Consumer } from '../../client/consumer.ts'
 import type { Producer } from '../../client/producer.ts'
 import { Actor, keyOf, producerRecord, type Reading } from '../actor/actor.ts'
+import { performAll, producerFor, sendWithRetries } from '../actor/performer.ts'
 import { readAll } from '../actor/read-all.ts'
 import { type RecordContent, recordValue } from '../actor/record-content.ts'
-import { batchBytes, partitionsOf } from '../choices/topic-choices.ts'
+import { partitionsOf } from '../choices/topic-choices.ts'
 import { asRowChange } from '../cleanup/row-changes.ts'
 import { inTransaction } from '../history/operation.ts'
 import { writeTransaction } from '../transactions/write-transaction.ts'
@@ -25,10 +26,6 @@ import { tableContents } from './table-contents.ts'
 
 const name = 'changing-tables'
 
-/** The most attempts to send a change, and the first backoff in milliseconds, which then doubles. */
-const attemptsMax = 5
-const firstPauseMs = 200
-
 export const changingTables: Workload = {
   name,
   summary: 'Compacted topics serve as tables; a reader that rebuilds one must find the latest value of every row.',
@@ -37,11 +34,7 @@ export const changingTables: Workload = {
     kind === 'transact' && count === 0 ? { field: 'count', expected: '1 or more for a transaction' } : undefined,
   writesRecords: true,
   generate: planChangingTables,
-  act: async (session, operations) => {
-    const changes = new Changes(session)
-    for (const operation of operations) await changes.perform(operation)
-    changes.close()
-  },
+  act: (session, operations) => performAll(new Changes(session), operations),
   readAll,
   judge: tableContents,
 }
@@ -82,18 +75,10 @@ class Changes {
   }
 
   /** Nothing is sent again while an outcome is unknown, because the retry would land after later changes. */
-  async #send({ id, topic, partition, count, compression = 'none' }: PlannedOperation): Promise<void> {
-    const bounds = { batchBytes, deliveryTimeoutMs: 30_000, maxBlockMs: 10_000 }
-    this.#producer ??= this.#session.client.producer({ ...bounds, ...this.#session.producerOptions, compression })
-    let indexes: readonly number[] = Array.from({ length: count }, (_, index) => index)
-    for (let attempt = 0; attempt < attemptsMax && indexes.length > 0; attempt++) {
-      if (attempt > 0) await this.#actor.pause(firstPauseMs << (attempt - 1))
-      const records = indexes.map((index) => this.#change(id, index, attempt))
-      const burst = { topic, partition, acks: 'all', idempotent: true, records } as const
-      const outcomes = await this.#actor.send(this.#producer, burst)
-      if (outcomes.some((outcome) => outcome.kind === 'failed' && outcome.certainty === 'indefinite')) return
-      indexes = indexes.filter((_, position) => outcomes[position]?.kind === 'failed')
-    }
+  #send(operation: PlannedOperation): Promise<void> {
+    this.#producer ??= producerFor(this.#session, operation)
+    const changeAt = (index: number, attempt: number) => this.#change(operation.id, index, attempt)
+    return sendWithRetries(this.#actor, this.#producer, operation, changeAt)
   }
 
   #change(id: number, index: number, attempt: number): RecordContent {

@@ -10,7 +10,7 @@ import { chooseCompression, chooseTopicCompression } from '../choices/compressio
 import { type Draft, numbered } from '../choices/operation-order.ts'
 import { rushOf } from '../choices/rushes.ts'
 import { choosePartition, partitionsOf } from '../choices/topic-choices.ts'
-import type { Choose, PlannedOperation, PlannedTopic } from '../workload.ts'
+import type { Choose, PlannedTopic, WorkloadPlan } from '../workload.ts'
 
 /** The most changes in one operation. */
 const burstMax = 8
@@ -18,10 +18,7 @@ const burstMax = 8
 const pollsMax = 5
 
 /** Generates the topics and about `size` operations. */
-export function planChangingTables(
-  choose: Choose,
-  size: number,
-): { readonly topics: readonly PlannedTopic[]; readonly operations: readonly PlannedOperation[] } {
+export function planChangingTables(choose: Choose, size: number): WorkloadPlan {
   const topics = chooseCompactedTopics(choose)
   const spanMs = 2000 + choose('span', 0, 18_001)
   const drafts: Draft[] = []

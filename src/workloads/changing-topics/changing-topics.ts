@@ -16,8 +16,8 @@ import { apis } from '../../protocol/apis.ts'
 import { CONFIG_OPERATION, CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import { type Style, sendStyles } from '../activity-tracking/plan.ts'
 import { Actor, type Reading } from '../actor/actor.ts'
+import { performAll, producerFor, recordsFor } from '../actor/performer.ts'
 import { readWhatExists } from '../actor/read-all.ts'
-import { recordValue } from '../actor/record-content.ts'
 import { Requester } from '../actor/requester.ts'
 import { batchBytes, partitionsOf, withoutNulls } from '../choices/topic-choices.ts'
 import { deleteFirstRecords } from '../cleanup/janitor.ts'
@@ -43,11 +43,7 @@ export const changingTopics: Workload = {
     ...['add-partitions', 'delete-records', 'delete-topic', 'create-topic'],
   ],
   generate: planChangingTopics,
-  act: async (session, operations) => {
-    const user = new User(session)
-    for (const operation of operations) await user.perform(operation)
-    user.close()
-  },
+  act: (session, operations) => performAll(new User(session), operations),
   readAll: readWhatExists,
   judge: () => [],
 }
@@ -89,13 +85,10 @@ class User {
     this.#consumer?.close()
   }
 
-  async #send({ id, topic, partition, count, compression = 'none' }: PlannedOperation, style: Style): Promise<void> {
-    const { client, producerOptions: planned } = this.#session
-    this.#producer ??= client.producer({ ...style, ...producerOptions, ...planned, compression })
-    const timestampMs = this.#actor.nowMs()
-    const records = Array.from({ length: count }, (_, index) =>
-      asRowChange({ value: recordValue(id, index), timestampMs, key: '' }),
-    )
+  async #send(operation: PlannedOperation, style: Style): Promise<void> {
+    const { topic, partition } = operation
+    this.#producer ??= producerFor(this.#session, operation, { ...style, ...producerOptions })
+    const records = recordsFor(this.#actor, operation, () => '').map(asRowChange)
     await this.#actor.send(this.#producer, { topic, partition, ...style, records })
   }
 

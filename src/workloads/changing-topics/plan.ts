@@ -10,7 +10,7 @@
 import { chooseCompression } from '../choices/compression-choices.ts'
 import { type Draft, numbered } from '../choices/operation-order.ts'
 import { rushOf } from '../choices/rushes.ts'
-import type { Choose, PlannedOperation, PlannedTopic } from '../workload.ts'
+import type { Choose, PlannedTopic, WorkloadPlan } from '../workload.ts'
 import { chooseAlteration, chooseInitialSettings } from './alterations.ts'
 import { applicationNames, applicationOperations } from './applications.ts'
 
@@ -26,10 +26,7 @@ const changeKinds = [
 ]
 
 /** Generates the topics and about `size` operations. */
-export function planChangingTopics(
-  choose: Choose,
-  size: number,
-): { readonly topics: readonly PlannedTopic[]; readonly operations: readonly PlannedOperation[] } {
+export function planChangingTopics(choose: Choose, size: number): WorkloadPlan {
   const topics = ['shipments', 'invoices'].slice(0, 1 + choose('topics', 0, 2)).map((name, ordinal) => ({
     name,
     partitions: 1 + choose('partitions', ordinal, 2),

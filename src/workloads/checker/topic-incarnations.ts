@@ -7,6 +7,7 @@
  * nothing is known about its position in one incarnation after it has read from another.
  */
 
+import { getOrInsert } from '../../world/maps.ts'
 import type { Key, Operation, OperationOf } from '../history/operation.ts'
 
 /** One topic id of one name. */
@@ -41,8 +42,7 @@ export function historyOf(operations: readonly Operation[], incarnation: Incarna
     // A look-up names the topic, and only the one after the final read certainly means the incarnation that exists.
     if (operation.f === 'earliest-offsets' && incarnation.isDeleted) return { ...operation, value: [] }
     if (operation.f !== 'poll') return operation
-    const keys = strayed.get(operation.process) ?? new Set()
-    strayed.set(operation.process, keys)
+    const keys = getOrInsert(strayed, operation.process, () => new Set())
     const value = operation.value.filter(({ topicId }) => topicId === incarnation.topicId)
     const rebalancedKeys = value.flatMap(({ key }) => (keys.delete(key) ? [key] : []))
     for (const { key, topicId } of operation.value) if (topicId !== incarnation.topicId) keys.add(key)

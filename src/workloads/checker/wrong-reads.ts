@@ -15,6 +15,7 @@
  * A power loss excuses neither: it may remove a record, but never change or create one.
  */
 
+import { getOrInsert } from '../../world/maps.ts'
 import { type Anomaly, ascending, type Finding } from './anomalies.ts'
 import type { Attempt, Copy, KeyEvidence, Reading } from './evidence.ts'
 
@@ -23,9 +24,7 @@ export function wrongReads(evidence: KeyEvidence): readonly Finding[] {
   for (const reading of evidence.readings) {
     const anomaly = anomalyOf(reading)
     if (anomaly === undefined) continue
-    const known = wrong.get(reading.copy)
-    if (known === undefined) wrong.set(reading.copy, { anomaly, readers: [reading] })
-    else known.readers.push(reading)
+    getOrInsert(wrong, reading.copy, () => ({ anomaly, readers: [] })).readers.push(reading)
   }
   return [...wrong].map(([copy, { anomaly, readers }]) => describe(evidence, copy, anomaly, readers))
 }

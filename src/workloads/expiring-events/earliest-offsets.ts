@@ -15,6 +15,7 @@
  * (`checker/removals.ts`).
  */
 
+import { getOrInsert } from '../../world/maps.ts'
 import { ascending } from '../checker/anomalies.ts'
 import { lastEarliestOffsets } from '../checker/assumed-removals.ts'
 import { followConsumers } from '../checker/consumers.ts'
@@ -99,10 +100,7 @@ class LookUps {
       if (operation.type !== 'ok') continue
       const invocation = invoked.get(operation.process) ?? operation
       for (const { key, offset } of reportedStarts(operation)) {
-        const lookUps = this.#byKey.get(key)
-        const lookUp = { offset, invocation, completion: operation }
-        if (lookUps === undefined) this.#byKey.set(key, [lookUp])
-        else lookUps.push(lookUp)
+        getOrInsert(this.#byKey, key, () => []).push({ offset, invocation, completion: operation })
       }
     }
   }

@@ -15,10 +15,10 @@ import type { Producer } from '../../client/producer.ts'
 import { scramble } from '../../world/scramble.ts'
 import { type Style, sendStyles } from '../activity-tracking/plan.ts'
 import { Actor, type Reading } from '../actor/actor.ts'
+import { performAll, producerFor, recordsFor } from '../actor/performer.ts'
 import { readWhatIsLeft } from '../actor/read-all.ts'
-import { recordValue } from '../actor/record-content.ts'
 import { timestampChanges } from '../choices/timestamp-choices.ts'
-import { batchBytes, partitionsOf } from '../choices/topic-choices.ts'
+import { partitionsOf } from '../choices/topic-choices.ts'
 import type { ActorSession, PlannedOperation, Workload } from '../workload.ts'
 import { UnknownOperationKind } from '../workload-errors.ts'
 import { wrongEarliestOffsets } from './earliest-offsets.ts'
@@ -48,11 +48,7 @@ export const expiringEvents: Workload = {
   ],
   writesRecords: true,
   generate: planExpiring,
-  act: async (session, operations) => {
-    const expiring = new Expiring(session)
-    for (const operation of operations) await expiring.perform(operation)
-    expiring.close()
-  },
+  act: (session, operations) => performAll(new Expiring(session), operations),
   readAll: readWhatIsLeft,
   judge: wrongEarliestOffsets,
 }
@@ -105,16 +101,9 @@ class Expiring {
   }
 
   async #send(operation: PlannedOperation, style: Style): Promise<void> {
-    const { id, actor, topic, partition, count, compression = 'none' } = operation
-    const { client, producerOptions } = this.#session
-    const bounds = { batchBytes, deliveryTimeoutMs: 30_000, maxBlockMs: 10_000 }
-    this.#producer ??= client.producer({ ...style, ...bounds, ...producerOptions, compression })
-    const timestampMs = this.#actor.nowMs()
-    const records = Array.from({ length: count }, (_, index) => ({
-      value: recordValue(id, index),
-      timestampMs,
-      key: `${actor}/event-${index}`,
-    }))
+    const { actor, topic, partition } = operation
+    this.#producer ??= producerFor(this.#session, operation, style)
+    const records = recordsFor(this.#actor, operation, (index) => `${actor}/event-${index}`)
     await this.#actor.send(this.#producer, { topic, partition, ...style, records })
   }
 

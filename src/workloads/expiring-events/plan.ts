@@ -13,7 +13,7 @@ import { type Draft, numbered } from '../choices/operation-order.ts'
 import { rushOf } from '../choices/rushes.ts'
 import { chooseTimestampChanges, chooseTimestampType } from '../choices/timestamp-choices.ts'
 import { choosePartition } from '../choices/topic-choices.ts'
-import type { Choose, PlannedOperation, PlannedTopic } from '../workload.ts'
+import type { Choose, PlannedTopic, WorkloadPlan } from '../workload.ts'
 
 /** The most records in one operation. */
 const burstMax = 16
@@ -21,10 +21,7 @@ const burstMax = 16
 const pollsMax = 4
 
 /** Generates the topics and about `size` operations. */
-export function planExpiring(
-  choose: Choose,
-  size: number,
-): { readonly topics: readonly PlannedTopic[]; readonly operations: readonly PlannedOperation[] } {
+export function planExpiring(choose: Choose, size: number): WorkloadPlan {
   const topics = chooseExpiringTopics(choose)
   const spanMs = 2000 + choose('span', 0, 18_001)
   const drafts: Draft[] = []

@@ -8,6 +8,7 @@ import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import { promised } from '../../world/promises.ts'
 import { drawBelow } from '../../world/random.ts'
+import { sleep } from '../../world/sleep.ts'
 import type { ActorSession } from '../workload.ts'
 
 /** Longer than a rebalance in this workload, and than a commit. */
@@ -53,8 +54,7 @@ export class Channel {
   }
 
   pause(ms: number): Promise<void> {
-    const { promises, clock } = this.#session.world
-    return promised(promises, (done) => void clock.setTimer(Math.ceil(ms * 1000), () => done(undefined, undefined)))
+    return sleep(this.#session.world, ms)
   }
 
   /** Asks the coordinator of the group. Resolves to undefined if there is no response. */

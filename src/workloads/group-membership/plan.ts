@@ -8,7 +8,7 @@
  */
 
 import { type Draft, numbered } from '../choices/operation-order.ts'
-import type { Choose, PlannedOperation, PlannedTopic } from '../workload.ts'
+import type { Choose, WorkloadPlan } from '../workload.ts'
 import { allGroupIds } from './administrator.ts'
 import { clientStyles } from './client-styles.ts'
 import { chooseMembers, chooserOfGroup, GROUPS_MAX, type PlannedMember } from './groups.ts'
@@ -77,10 +77,7 @@ const ofImporter: Mix = [
 type Unassigned = Omit<Draft, 'actor'>
 
 /** Generates the topics and about five times `size` operations, which are cheap. */
-export function planMembership(
-  choose: Choose,
-  size: number,
-): { readonly topics: readonly PlannedTopic[]; readonly operations: readonly PlannedOperation[] } {
+export function planMembership(choose: Choose, size: number): WorkloadPlan {
   const names = topicNames.slice(0, 2 + choose('topics', 0, 2))
   const topics = names.map((name, ordinal) => ({
     name,

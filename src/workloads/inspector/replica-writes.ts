@@ -2,6 +2,7 @@
 
 import { apis } from '../../protocol/apis.ts'
 import { type BatchInput, encodeBatch } from '../../protocol/record-batch-encode.ts'
+import { getOrInsert } from '../../world/maps.ts'
 import { encodeKey } from '../actor/record-content.ts'
 import type { Inspect, Inspection, Target } from './inspection.ts'
 
@@ -61,8 +62,7 @@ async function produceSequences(at: Inspection): Promise<void> {
       3,
     )
     const key = `${producerEpoch}/${baseSequence}`
-    const batch = sent.get(key) ?? batchOf(at, { producerId, producerEpoch, baseSequence })
-    sent.set(key, batch)
+    const batch = getOrInsert(sent, key, () => batchOf(at, { producerId, producerEpoch, baseSequence }))
     const code = (await produce(at, target, -1, batch))?.responses[0]?.partitionResponses[0]?.errorCode
     // After an unknown outcome, a later batch could overtake this one.
     if (code === undefined) return

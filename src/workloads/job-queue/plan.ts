@@ -9,7 +9,7 @@ import { chooseCompression } from '../choices/compression-choices.ts'
 import { type Draft, numbered } from '../choices/operation-order.ts'
 import { choosePartition, chooseTopics } from '../choices/topic-choices.ts'
 import { choosePlainSends, chooseProducer, chooseTransaction } from '../transactions/transaction-choices.ts'
-import type { Choose, Workload } from '../workload.ts'
+import type { Choose, WorkloadPlan } from '../workload.ts'
 import { planProbes } from './probes/probes.ts'
 
 const groupSets = [['builders'], ['billers'], ['billers'], ['builders', 'billers'], ['builders', 'watchers']]
@@ -32,7 +32,7 @@ const step = (atMs: number, actor: string, kind: string, count = 1): Draft => ({
 })
 
 /** Generates the topics and about `size` operations. */
-export function planJobQueue(choose: Choose, size: number): ReturnType<Workload['generate']> {
+export function planJobQueue(choose: Choose, size: number): WorkloadPlan {
   // Members compete for records only if they outnumber the partitions.
   const topics = chooseTopics(choose, choose('topics', 0, 4) === 0 ? ['jobs', 'chores'] : ['jobs'], 2)
   const spanMs = 8000 + choose('span', 0, 8001)

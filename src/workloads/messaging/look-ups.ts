@@ -23,13 +23,9 @@ import type { OracleFinding } from '../oracles/oracle-anomalies.ts'
 
 export function wrongLookUps(operations: readonly Operation[], removals: Removals): readonly OracleFinding[] {
   const auditors = new Map<number, Auditor>()
-  const findings: OracleFinding[] = []
-  for (const operation of operations) {
-    const auditor = getOrInsert(auditors, operation.process, () => new Auditor(removals))
-    const finding = auditor.see(operation)
-    if (finding !== undefined) findings.push(finding)
-  }
-  return findings
+  return operations.flatMap(
+    (operation) => getOrInsert(auditors, operation.process, () => new Auditor(removals)).see(operation) ?? [],
+  )
 }
 
 /** The partition, and the records read from it before the look-up. */

@@ -10,10 +10,11 @@
 import type { Consumer } from '../../client/consumer.ts'
 import type { Producer } from '../../client/producer.ts'
 import { Actor, type Reading } from '../actor/actor.ts'
+import { performAll, producerFor, sendWithRetries } from '../actor/performer.ts'
 import { readAll } from '../actor/read-all.ts'
 import { recordValue } from '../actor/record-content.ts'
 import { timestampChanges } from '../choices/timestamp-choices.ts'
-import { batchBytes, partitionsOf } from '../choices/topic-choices.ts'
+import { partitionsOf } from '../choices/topic-choices.ts'
 import { positionsLost } from '../oracles/positions-lost.ts'
 import type { ActorSession, PlannedOperation, Workload } from '../workload.ts'
 import { UnknownOperationKind } from '../workload-errors.ts'
@@ -23,9 +24,6 @@ import { planMessaging } from './plan.ts'
 
 const name = 'messaging'
 
-/** The most attempts to send a message, and the first backoff in milliseconds, which then doubles. */
-const attemptsMax = 5
-const firstPauseMs = 200
 /** The most polls to wait for the record that was looked up. */
 const lookUpPolls = 3
 
@@ -35,11 +33,7 @@ export const messaging: Workload = {
   operationKinds: ['send', 'tail', 'look-up', 'keep-append-time', 'keep-create-time'],
   writesRecords: true,
   generate: planMessaging,
-  act: async (session, operations) => {
-    const messenger = new Messenger(session)
-    for (const operation of operations) await messenger.perform(operation)
-    messenger.close()
-  },
+  act: (session, operations) => performAll(new Messenger(session), operations),
   readAll,
   judge: (operations, removals) => [
     ...messageOrder(operations, removals),
@@ -83,23 +77,13 @@ class Messenger {
    * Nothing is sent again while an outcome is unknown, because a second copy would be another message rather than a
    * retry.
    */
-  async #send({ id, actor, topic, partition, count, compression = 'none' }: PlannedOperation): Promise<void> {
-    const bounds = { batchBytes, deliveryTimeoutMs: 30_000, maxBlockMs: 10_000 }
-    this.#producer ??= this.#session.client.producer({ ...bounds, ...this.#session.producerOptions, compression })
-    let indexes: readonly number[] = Array.from({ length: count }, (_, index) => index)
-    for (let attempt = 0; attempt < attemptsMax && indexes.length > 0; attempt++) {
-      if (attempt > 0) await this.#actor.pause(firstPauseMs << (attempt - 1))
+  #send(operation: PlannedOperation): Promise<void> {
+    const { id, actor } = operation
+    this.#producer ??= producerFor(this.#session, operation)
+    return sendWithRetries(this.#actor, this.#producer, operation, (index, attempt) => {
       const timestampMs = this.#actor.nowMs()
-      const records = indexes.map((index) => ({
-        value: recordValue(id, index, { attempt, timestampMs }),
-        timestampMs,
-        key: `${actor}/message-${id}`,
-      }))
-      const burst = { topic, partition, acks: 'all', idempotent: true, records } as const
-      const outcomes = await this.#actor.send(this.#producer, burst)
-      if (outcomes.some((outcome) => outcome.kind === 'failed' && outcome.certainty === 'indefinite')) return
-      indexes = indexes.filter((_, position) => outcomes[position]?.kind === 'failed')
-    }
+      return { value: recordValue(id, index, { attempt, timestampMs }), timestampMs, key: `${actor}/message-${id}` }
+    })
   }
 
   async #tail({ topic, count }: PlannedOperation): Promise<void> {

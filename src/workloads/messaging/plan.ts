@@ -11,7 +11,7 @@ import { type Draft, numbered } from '../choices/operation-order.ts'
 import { rushOf } from '../choices/rushes.ts'
 import { chooseTimestampChanges } from '../choices/timestamp-choices.ts'
 import { choosePartition, chooseTopics, partitionsOf } from '../choices/topic-choices.ts'
-import type { Choose, PlannedOperation, PlannedTopic } from '../workload.ts'
+import type { Choose, PlannedTopic, WorkloadPlan } from '../workload.ts'
 
 /** The most messages in one operation. */
 const burstMax = 8
@@ -27,10 +27,7 @@ const tailingsMin = 2
 const ordinalsPerTailer = 1000
 
 /** Generates the topics and about `size` operations. */
-export function planMessaging(
-  choose: Choose,
-  size: number,
-): { readonly topics: readonly PlannedTopic[]; readonly operations: readonly PlannedOperation[] } {
+export function planMessaging(choose: Choose, size: number): WorkloadPlan {
   const names = ['orders', 'payments'].slice(0, 1 + choose('topics', 0, 2))
   const topics = chooseTopics(choose, names, 3)
   const spanMs = 2000 + choose('span', 0, 18_001)

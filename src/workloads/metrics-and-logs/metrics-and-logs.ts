@@ -8,11 +8,12 @@
 
 import type { Consumer } from '../../client/consumer.ts'
 import type { Producer } from '../../client/producer.ts'
+import { getOrInsert } from '../../world/maps.ts'
 import { Actor, keyOf, type Reading } from '../actor/actor.ts'
+import { performAll, producerFor, recordsFor } from '../actor/performer.ts'
 import { readAll } from '../actor/read-all.ts'
-import { recordValue } from '../actor/record-content.ts'
 import { polledRecord } from '../actor/record-times.ts'
-import { batchBytes, partitionsOf } from '../choices/topic-choices.ts'
+import { partitionsOf } from '../choices/topic-choices.ts'
 import { positionsLost } from '../oracles/positions-lost.ts'
 import type { ActorSession, PlannedOperation, Workload } from '../workload.ts'
 import { UnknownOperationKind } from '../workload-errors.ts'
@@ -33,11 +34,7 @@ export const metricsAndLogs: Workload = {
   operationKinds: ['send-metrics', 'send-logs', 'watch', 'archive'],
   writesRecords: true,
   generate: planMetricsAndLogs,
-  act: async (session, operations) => {
-    const monitoring = new Monitoring(session)
-    for (const operation of operations) await monitoring.perform(operation)
-    monitoring.close()
-  },
+  act: (session, operations) => performAll(new Monitoring(session), operations),
   readAll,
   judge: (operations, removals) => [
     ...archiveDifferences(operations, removals),
@@ -74,17 +71,10 @@ class Monitoring {
   }
 
   async #send(kind: keyof typeof styles, operation: PlannedOperation): Promise<void> {
-    const { id, actor, topic, partition, count, compression = 'none' } = operation
-    const { client, producerOptions } = this.#session
-    const options = { batchBytes, lingerMs: 20, deliveryTimeoutMs: 30_000, maxBlockMs: 10_000, compression }
-    const producer = this.#producers.get(kind) ?? client.producer({ ...styles[kind], ...options, ...producerOptions })
-    this.#producers.set(kind, producer)
-    const timestampMs = this.#actor.nowMs()
-    const records = Array.from({ length: count }, (_, index) => ({
-      value: recordValue(id, index),
-      timestampMs,
-      key: actor,
-    }))
+    const { actor, topic, partition } = operation
+    const options = { ...styles[kind], lingerMs: 20 }
+    const producer = getOrInsert(this.#producers, kind, () => producerFor(this.#session, operation, options))
+    const records = recordsFor(this.#actor, operation, () => actor)
     await this.#actor.send(producer, { topic, partition, ...styles[kind], records })
   }
 

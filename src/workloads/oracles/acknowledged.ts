@@ -53,15 +53,11 @@ export function finalReadingOf(operations: readonly Operation[]): FinalReading |
 
 /** The records of the final reading, by partition and in offset order; empty if the run did not get that far. */
 export function finalLogsOf(operations: readonly Operation[]): ReadonlyMap<Key, readonly PolledRecord[]> {
-  const logs = new Map<Key, PolledRecord[]>()
-  for (const [key, values] of finalReadingOf(operations)?.offsetsOf ?? []) {
+  const logs = [...(finalReadingOf(operations)?.offsetsOf ?? [])].map(([key, values]) => {
     const records = [...values].flatMap(([value, offsets]) => offsets.map((offset) => ({ key, offset, value })))
-    logs.set(
-      key,
-      records.sort((a, b) => a.offset - b.offset),
-    )
-  }
-  return logs
+    return [key, records.sort((a, b) => a.offset - b.offset)] as const
+  })
+  return new Map(logs)
 }
 
 /** The record at its acknowledged offset, or undefined if it was not acknowledged. */

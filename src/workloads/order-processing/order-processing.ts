@@ -14,9 +14,9 @@ import type { Producer } from '../../client/producer.ts'
 import type { EndOffset } from '../../client/topic-partition.ts'
 import { Actor, keyOf } from '../actor/actor.ts'
 import { GroupWorker } from '../actor/group-worker.ts'
+import { performAll, producerFor, recordsFor } from '../actor/performer.ts'
 import { readAll } from '../actor/read-all.ts'
-import { recordValue } from '../actor/record-content.ts'
-import { batchBytes, partitionsOf } from '../choices/topic-choices.ts'
+import { partitionsOf } from '../choices/topic-choices.ts'
 import type { MemberProfile, Operation } from '../history/operation.ts'
 import type { ActorSession, PlannedOperation, Workload } from '../workload.ts'
 import { UnknownOperationKind, WorkloadStuck } from '../workload-errors.ts'
@@ -43,11 +43,7 @@ export const orderProcessing: Workload = {
   idleMs: longestLingeringMs,
   writesRecords: true,
   generate: planProcessing,
-  act: async (session, operations) => {
-    const processing = new Processing(session, operations)
-    for (const operation of operations) await processing.perform(operation)
-    processing.close()
-  },
+  act: (session, operations) => performAll(new Processing(session, operations), operations),
   readAll: async (session) => {
     let { process } = session
     for (const profile of profilesIn(session.history.operations)) {
@@ -139,15 +135,10 @@ class Processing {
     this.#worker?.crash()
   }
 
-  async #send({ id, actor, topic, partition, count, compression = 'none' }: PlannedOperation): Promise<void> {
-    const bounds = { batchBytes, deliveryTimeoutMs: 30_000, maxBlockMs: 10_000 }
-    this.#producer ??= this.#session.client.producer({ ...bounds, ...this.#session.producerOptions, compression })
-    const timestampMs = this.#actor.nowMs()
-    const records = Array.from({ length: count }, (_, index) => ({
-      value: recordValue(id, index),
-      timestampMs,
-      key: `${actor}/order-${id}`,
-    }))
+  async #send(operation: PlannedOperation): Promise<void> {
+    const { id, actor, topic, partition } = operation
+    this.#producer ??= producerFor(this.#session, operation)
+    const records = recordsFor(this.#actor, operation, () => `${actor}/order-${id}`)
     await this.#actor.send(this.#producer, { topic, partition, acks: 'all', idempotent: true, records })
   }
 }

@@ -12,7 +12,7 @@ import { type Draft, numbered } from '../choices/operation-order.ts'
 import { rushOf } from '../choices/rushes.ts'
 import { choosePartition, chooseTopics, partitionsOf } from '../choices/topic-choices.ts'
 import type { MemberProfile } from '../history/operation.ts'
-import type { Choose, PlannedOperation, PlannedTopic } from '../workload.ts'
+import type { Choose, PlannedTopic, WorkloadPlan } from '../workload.ts'
 import { chooseLateTopics, ordersPattern } from './late-topics.ts'
 import { chooseMoves, inOtherProtocol, movesOfMember } from './protocol-moves.ts'
 
@@ -33,10 +33,7 @@ const pollIntervalsMs = [1000, 2500, 6000] as const
 const worksMs = [5, 50, 300] as const
 
 /** Generates the topics and about `size` operations. */
-export function planProcessing(
-  choose: Choose,
-  size: number,
-): { readonly topics: readonly PlannedTopic[]; readonly operations: readonly PlannedOperation[] } {
+export function planProcessing(choose: Choose, size: number): WorkloadPlan {
   const topics = chooseTopics(choose, ['orders', 'returns'].slice(0, 1 + choose('topics', 0, 2)), 4)
   const spanMs = 4000 + choose('span', 0, 16_001)
   const groups = ['billing', 'shipping'].slice(0, choose('groups', 0, 3) === 0 ? 2 : 1)

@@ -6,10 +6,7 @@
  */
 
 import { type Draft, numbered } from '../choices/operation-order.ts'
-import type { Choose, PlannedOperation, PlannedTopic } from '../workload.ts'
-
-/** The operations that brokers support. No others are generated. */
-const served = { deletes: true, configs: true }
+import type { Choose, WorkloadPlan } from '../workload.ts'
 
 /** The settings that are changed. An operation's `partition` is the index into this list. */
 export const changedSettings = ['retention.ms', 'retention.bytes', 'max.message.bytes'] as const
@@ -24,10 +21,7 @@ export const settingsAtFirst: readonly Readonly<Record<string, string>>[] = [
 const partitionsMax = 4
 
 /** Generates about `size` operations. */
-export function planAdministration(
-  choose: Choose,
-  size: number,
-): { readonly topics: readonly PlannedTopic[]; readonly operations: readonly PlannedOperation[] } {
+export function planAdministration(choose: Choose, size: number): WorkloadPlan {
   const spanMs = 2000 + choose('span', 0, 18_001)
   const admins = 2 + choose('admins', 0, 3)
   const kinds = kindsOf(choose)
@@ -65,7 +59,7 @@ function nameOf(number: number): string {
 /** Most operations are creations. Each plan has its own mix of the others. */
 function kindsOf(choose: Choose): readonly string[] {
   const kinds = ['create-topic', 'create-topic', 'create-topic', 'list-topics']
-  if (served.deletes && choose('deletes', 0, 3) > 0) kinds.push('delete-topic')
-  if (served.configs && choose('configs', 0, 3) > 0) kinds.push('set-config', 'set-config')
+  if (choose('deletes', 0, 3) > 0) kinds.push('delete-topic')
+  if (choose('configs', 0, 3) > 0) kinds.push('set-config', 'set-config')
   return kinds
 }

@@ -9,8 +9,9 @@ import type { Consumer } from '../../client/consumer.ts'
 import type { Producer } from '../../client/producer.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
 import { Actor, type AddressedRecord, type Reading } from '../actor/actor.ts'
+import { producerFor } from '../actor/performer.ts'
 import { recordValue } from '../actor/record-content.ts'
-import { batchBytes, partitionsOf } from '../choices/topic-choices.ts'
+import { partitionsOf } from '../choices/topic-choices.ts'
 import type { ActorSession, PlannedOperation, Workload } from '../workload.ts'
 import { UnknownOperationKind } from '../workload-errors.ts'
 import { type TransactionStep, Transactor } from './transactor.ts'
@@ -56,11 +57,10 @@ export class TransactionalActor {
   }
 
   async #send(operation: PlannedOperation): Promise<void> {
-    const { id, actor, count, transaction, compression = 'none' } = operation
+    const { id, actor, count, transaction } = operation
     const records = Array.from({ length: count }, (_, index) => this.record(id, index, operation, `${actor}/${id}`))
     if (transaction !== undefined) return this.transact(operation, [{ send: records }, 'pause'])
-    const limits = { batchBytes, deliveryTimeoutMs: 30_000, maxBlockMs: 10_000 }
-    this.#producer ??= this.#session.client.producer({ ...limits, ...this.#session.producerOptions, compression })
+    this.#producer ??= producerFor(this.#session, operation)
     await this.actor.sendEach(this.#producer, records, { acks: 'all', idempotent: true })
   }
 

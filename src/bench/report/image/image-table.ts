@@ -1,10 +1,10 @@
 /** A metadata image benchmark as rows of cells, for both the terminal and the page. */
 
+import { aligned } from '../../../render/columns.ts'
 import { grouped } from '../../../render/figures.ts'
 import type { Summary } from '../../figures/statistics.ts'
 import type { ImageBenchmark, ImageResult } from '../../image/image-benchmark.ts'
 import { imageSteps } from '../../image/image-benchmark.ts'
-import { aligned } from '../tables.ts'
 import { digits } from '../units.ts'
 
 /** Titles of `stepRows`. */

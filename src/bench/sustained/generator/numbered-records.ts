@@ -6,6 +6,7 @@
 import { ProtocolError } from '../../../protocol/protocol-error.ts'
 import type { RecordInput } from '../../../protocol/record-batch-encode.ts'
 import type { RecordCursor } from '../../../protocol/records.ts'
+import { unlessThrown } from '../../../world/caught.ts'
 import type { Workload } from '../scenario.ts'
 
 const KEY = 'n'
@@ -71,13 +72,8 @@ export class NumberedRecords {
 
 /** A proxy may have put its own headers first. */
 function numberAmongHeaders(cursor: RecordCursor, header: string): number | undefined {
-  try {
-    const value = cursor.record().headers.find(({ key }) => key === header)?.value
-    return value?.length === BYTES ? numberAt(value, 0) : undefined
-  } catch (error) {
-    if (error instanceof ProtocolError) return undefined
-    throw error
-  }
+  const value = unlessThrown(ProtocolError, () => cursor.record())?.headers.find(({ key }) => key === header)?.value
+  return value?.length === BYTES ? numberAt(value, 0) : undefined
 }
 
 function writeNumber(bytes: Uint8Array, number: number): void {

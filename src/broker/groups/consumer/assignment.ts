@@ -1,6 +1,7 @@
 /** An immutable set of partitions by topic id, such as the partitions that a member owns, must revoke or is to receive. */
 
 import type { Uuid } from '../../../protocol/uuid.ts'
+import { getOrInsert } from '../../../world/maps.ts'
 
 /** Every topic in it has at least one partition. */
 export type Assignment = ReadonlyMap<Uuid, ReadonlySet<number>>
@@ -19,9 +20,8 @@ export function assignmentFrom(listed: readonly TopicPartitions[]): Assignment {
   const assignment = new Map<Uuid, Set<number>>()
   for (const { topicId, partitions } of listed) {
     if (partitions.length === 0) continue
-    const known = assignment.get(topicId) ?? new Set()
+    const known = getOrInsert(assignment, topicId, () => new Set())
     for (const partition of partitions) known.add(partition)
-    assignment.set(topicId, known)
   }
   return assignment
 }

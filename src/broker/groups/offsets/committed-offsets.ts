@@ -8,6 +8,7 @@
  */
 
 import { assert } from '../../../world/assert.ts'
+import { getOrInsert } from '../../../world/maps.ts'
 import type { LoggedOffset, OffsetKey } from './offset-records.ts'
 import { OffsetTable } from './offset-table.ts'
 import type { OffsetsRules } from './rules.ts'
@@ -84,11 +85,9 @@ export class CommittedOffsets {
   set(key: OffsetKey, offset: LoggedOffset, producerId: number): void {
     this.#newestRecord = Math.max(this.#newestRecord, offset.recordOffset)
     if (producerId < 0) return this.#committed.set(key, offset)
-    const pending = this.#pending.get(producerId) ?? new OffsetTable()
-    this.#pending.set(producerId, pending)
+    const pending = getOrInsert(this.#pending, producerId, () => new OffsetTable())
     pending.set(key, offset)
-    const producers = this.#producers.get(key.group) ?? new Set()
-    this.#producers.set(key.group, producers.add(producerId))
+    getOrInsert(this.#producers, key.group, () => new Set()).add(producerId)
   }
 
   /** Applies a tombstone, which also deletes pending offsets. */

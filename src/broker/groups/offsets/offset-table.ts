@@ -1,5 +1,6 @@
 /** Values by group, topic and partition. A group or topic is removed with its last value. */
 
+import { getOrInsert } from '../../../world/maps.ts'
 import type { LoggedOffset, OffsetKey } from './offset-records.ts'
 
 export class OffsetTable<T = LoggedOffset> {
@@ -29,10 +30,8 @@ export class OffsetTable<T = LoggedOffset> {
   }
 
   set({ group, topic, partition }: OffsetKey, value: T): void {
-    const topics = this.#groups.get(group) ?? new Map<string, Map<number, T>>()
-    const partitions = topics.get(topic) ?? new Map<number, T>()
-    this.#groups.set(group, topics)
-    topics.set(topic, partitions)
+    const topics = getOrInsert(this.#groups, group, () => new Map<string, Map<number, T>>())
+    const partitions = getOrInsert(topics, topic, () => new Map())
     partitions.set(partition, value)
   }
 

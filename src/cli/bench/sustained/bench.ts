@@ -39,7 +39,7 @@ export async function benchSustained(
     standardOutput.writeResult(`${JSON.stringify(settings, null, 2)}\n`)
     return ExitCode.ok
   }
-  const interruption = new Interruption(
+  using interruption = new Interruption(
     `deleting ${flags.topics === undefined ? 'the topics' : 'its own groups'} and writing the report`,
     {
       signals: ['SIGINT', 'SIGTERM', 'SIGHUP'],
@@ -67,7 +67,6 @@ export async function benchSustained(
     return await publish(benchPublication(secrets.hideInData(result), folder), flags, outputs)
   } finally {
     clearInterval(timer)
-    interruption.dispose()
   }
 }
 

@@ -54,14 +54,10 @@ export async function withSubject<T>(
   const { app, jobs, seeds = jobs } = options
   if (app !== undefined)
     return await (await import('../../service/simulated/chosen-application.ts')).withApplication(app, options, work)
-  const pool = openWorkPool(Math.min(jobs, seeds))
-  try {
-    // A mutant runs in the topology in which it shows, unless the options override that.
-    const own = mutant === null ? undefined : knownMutant(mutant, ownMutants(options)).topology
-    return await work(pool, chosenBroker(topologyOf(options, own)))
-  } finally {
-    await pool.close()
-  }
+  await using pool = openWorkPool(Math.min(jobs, seeds))
+  // A mutant runs in the topology in which it shows, unless the options override that.
+  const own = mutant === null ? undefined : knownMutant(mutant, ownMutants(options)).topology
+  return await work(pool, chosenBroker(topologyOf(options, own)))
 }
 
 export async function campaignIn(
@@ -73,61 +69,57 @@ export async function campaignIn(
   const asked = boundsOf(options.only === undefined ? options : { ...options, jobs: pool.jobs }, mutant)
   const { twice, topology } = asked
   const { subject } = options
-  const interruption = new Interruption(undefined, { repeatMs: 50 })
+  using interruption = new Interruption(undefined, { repeatMs: 50 })
   const simulator = simulatorIn(pool, subject)
   const shrinking = { shrinks: options.shrink ?? true, isQuiet: asked.isQuiet, interruption }
   const explanations = subject.explainer?.({ mutant, simulator, shrinking })
-  try {
-    const campaign = { mutant, topology, twice, pool, interruption, shrinking }
-    const state = options.state === undefined ? undefined : await CampaignLedger.open(options.state, campaign)
-    const replayed = (await state?.replayEarlier()) ?? { broken: [], explained: [], differences: [] }
-    const claimed = await state?.claim(asked, options.isFromGiven ? asked.from : undefined)
-    const bounds = { ...asked, from: claimed?.from ?? asked.from }
-    const { from } = bounds
-    const startedMs = performance.now()
-    print(headerLines(options, bounds, mutant).join(bounds.isQuiet ? ' ' : '\n'))
-    const totals = await runSeeds(pool, bounds, {
-      mutant,
-      subject,
-      interruption,
-      explanations,
-      state,
-      seedsMax: claimed?.seeds,
-    })
-    await state?.ledger.release()
-    for (const { seed, violations } of totals.failures) checkSimulated(violations[0]!, `in seed ${seed}, `)
-    const wallMs = performance.now() - startedMs
-    const application = applicationChoiceOf(topology)?.application.file
-    const folder = reportFolder(options, { mutant, application, from, seeds: totals.seeds })
-    const isByCause = bounds.keepsGoing || state !== undefined
-    const explained = await (explanations?.ofEachCause(totals.failures) ??
-      (isByCause
-        ? shrinkEachCause(simulator, totals, { ...campaign, state }, replayed.explained)
-        : shrinkFirst(simulator, totals, campaign)))
-    const [shrunk, ...furtherShrunk] = explained.map((each, rank) => shrunkFailure(each.seed, each, folder, rank))
-    const ofSeeds = chaosReport({
-      totals,
-      mutant,
-      topology,
-      seedOptions: seedOptions(topology),
-      from,
-      twice,
-      wallMs,
-      wasInterrupted: interruption.wasAsked,
-      provenance,
-      shrunk,
-      ...((explanations || isByCause) && { furtherShrunk }),
-      isShard: options.shard !== undefined,
-      allowedGaps: options.allowIncomplete ? (options.complete ? 'unjudged' : 'all') : undefined,
-      simulator,
-    })
-    const broken = [...replayed.broken, ...ofSeeds.broken]
-    const differences = [...replayed.differences, ...ofSeeds.differences]
-    const report = { ...ofSeeds, broken, differences, ledger: await state?.ledger.summary() }
-    return { report, totals, topology, publication: subject.publication(report, options, explanations?.printedSeeds) }
-  } finally {
-    interruption.dispose()
-  }
+  const campaign = { mutant, topology, twice, pool, interruption, shrinking }
+  const state = options.state === undefined ? undefined : await CampaignLedger.open(options.state, campaign)
+  const replayed = (await state?.replayEarlier()) ?? { broken: [], explained: [], differences: [] }
+  const claimed = await state?.claim(asked, options.isFromGiven ? asked.from : undefined)
+  const bounds = { ...asked, from: claimed?.from ?? asked.from }
+  const { from } = bounds
+  const startedMs = performance.now()
+  print(headerLines(options, bounds, mutant).join(bounds.isQuiet ? ' ' : '\n'))
+  const totals = await runSeeds(pool, bounds, {
+    mutant,
+    subject,
+    interruption,
+    explanations,
+    state,
+    seedsMax: claimed?.seeds,
+  })
+  await state?.ledger.release()
+  for (const { seed, violations } of totals.failures) checkSimulated(violations[0]!, `in seed ${seed}, `)
+  const wallMs = performance.now() - startedMs
+  const application = applicationChoiceOf(topology)?.application.file
+  const folder = reportFolder(options, { mutant, application, from, seeds: totals.seeds })
+  const isByCause = bounds.keepsGoing || state !== undefined
+  const explained = await (explanations?.ofEachCause(totals.failures) ??
+    (isByCause
+      ? shrinkEachCause(simulator, totals, { ...campaign, state }, replayed.explained)
+      : shrinkFirst(simulator, totals, campaign)))
+  const [shrunk, ...furtherShrunk] = explained.map((each, rank) => shrunkFailure(each.seed, each, folder, rank))
+  const ofSeeds = chaosReport({
+    totals,
+    mutant,
+    topology,
+    seedOptions: seedOptions(topology),
+    from,
+    twice,
+    wallMs,
+    wasInterrupted: interruption.wasAsked,
+    provenance,
+    shrunk,
+    ...((explanations || isByCause) && { furtherShrunk }),
+    isShard: options.shard !== undefined,
+    allowedGaps: options.allowIncomplete ? (options.complete ? 'unjudged' : 'all') : undefined,
+    simulator,
+  })
+  const broken = [...replayed.broken, ...ofSeeds.broken]
+  const differences = [...replayed.differences, ...ofSeeds.differences]
+  const report = { ...ofSeeds, broken, differences, ledger: await state?.ledger.summary() }
+  return { report, totals, topology, publication: subject.publication(report, options, explanations?.printedSeeds) }
 }
 
 interface Running {

@@ -82,8 +82,10 @@ export class LineRouter {
   /** Resolves with false if the partition does not exist. Only the first record of a higher partition is waited for. */
   async #sendTo(line: InputLine, record: ProducerRecord & { readonly partition: number }): Promise<boolean> {
     const { topic, partition } = record
-    const bounds = this.#bounds.get(topic) ?? { highestFound: 0, lowestMissing: Number.POSITIVE_INFINITY }
-    this.#bounds.set(topic, bounds)
+    const bounds = this.#bounds.getOrInsertComputed(topic, () => ({
+      highestFound: 0,
+      lowestMissing: Number.POSITIVE_INFINITY,
+    }))
     if (partition >= bounds.lowestMissing) return false
     if (partition <= bounds.highestFound) this.#sender.send(line, record)
     else if (await this.#sender.sendIfPartitionExists(line, record)) bounds.highestFound = partition

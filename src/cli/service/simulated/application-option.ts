@@ -49,12 +49,8 @@ export async function rehearsed(
 
 /** The same, in a worker of its own. */
 export async function rehearsedAlone(file: string, options: PlanOptions): Promise<ProfiledChoice> {
-  const pool = openWorkPool(1, applicationSubject)
-  try {
-    return await rehearsed(file, options, pool)
-  } finally {
-    await pool.close()
-  }
+  await using pool = openWorkPool(1, applicationSubject)
+  return await rehearsed(file, options, pool)
 }
 
 /** A checkout in GitHub Actions has no `.git` if the runner lacks Git. */

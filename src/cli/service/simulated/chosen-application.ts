@@ -40,13 +40,9 @@ export async function withApplication<T>(
 ): Promise<T> {
   const { jobs, only, seeds = jobs } = options
   // Each worker makes its own healthy runs, which cost more than a cell.
-  const pool = openWorkPool(isChosen(undefined, only) ? Math.min(jobs, seeds) : 1, applicationSubject)
-  try {
-    const choice = await rehearsed(file, options, pool, { onSample: print, lastSeed: lastSeedOf(options) })
-    return await work(pool, chosenApplication(choice))
-  } finally {
-    await pool.close()
-  }
+  await using pool = openWorkPool(isChosen(undefined, only) ? Math.min(jobs, seeds) : 1, applicationSubject)
+  const choice = await rehearsed(file, options, pool, { onSample: print, lastSeed: lastSeedOf(options) })
+  return await work(pool, chosenApplication(choice))
 }
 
 /** Undefined if the seeds depend on the cells, as the faults of seed 0 do, or if other shards must have the same cells. */

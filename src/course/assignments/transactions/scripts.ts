@@ -138,10 +138,9 @@ class Shop {
   async #transact(id: number, marker: Step['marker']): Promise<void> {
     const { trial } = this
     const { kind } = await trial.inside(async () => {
-      const producer =
-        this.#producers.get(id) ??
-        trial.clientOf(SHOP).transactionalProducer({ transactionalId: `${SHOP}-${id}`, transactionTimeoutMs: 600_000 })
-      this.#producers.set(id, producer)
+      const producer = this.#producers.getOrInsertComputed(id, () =>
+        trial.clientOf(SHOP).transactionalProducer({ transactionalId: `${SHOP}-${id}`, transactionTimeoutMs: 600_000 }),
+      )
       if (producer.state === 'new') await producer.init()
       if (marker !== null) return producer[marker]()
       if (producer.state === 'ready') producer.begin()

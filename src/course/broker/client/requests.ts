@@ -6,7 +6,6 @@
 import { inBoth } from '../../../lab/bilingual.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 import { expectFields, fixedValue, Mistake, type Reply } from '../mistake.ts'
 import { type Connection, mapReply, type Pending } from './connection.ts'
 
@@ -185,7 +184,7 @@ export function endsOfEpochs(
 /** Requests call a topic's name either `name` or `topic`. */
 function byTopic<Part extends Place, Entry>(parts: readonly Part[], entryOf: (part: Part) => Entry) {
   const topics = new Map<string, Entry[]>()
-  for (const part of parts) getOrInsert(topics, part.topic, () => []).push(entryOf(part))
+  for (const part of parts) topics.getOrInsert(part.topic, []).push(entryOf(part))
   return [...topics].map(([name, partitions]) => ({ name, topic: name, partitions }))
 }
 

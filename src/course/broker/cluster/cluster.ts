@@ -8,7 +8,6 @@ import { join } from 'node:path'
 import { type Bilingual, inBoth } from '../../../lab/bilingual.ts'
 import { TemporaryFolder } from '../../../real/processes/temporary-folder.ts'
 import { assert } from '../../../world/assert.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 import { Connection } from '../client/connection.ts'
 import { Partition } from '../client/partition.ts'
 import type { Exchange } from '../mistake.ts'
@@ -80,7 +79,7 @@ export class Cluster {
   }
 
   client(id = 1): Connection {
-    return getOrInsert(this.#clients, id, () => this.connect(id))
+    return this.#clients.getOrInsertComputed(id, () => this.connect(id))
   }
 
   /** Opens a further connection, for a request that waits. */
@@ -227,8 +226,7 @@ export class Cluster {
   }
 
   #relay(from: number, to: number): Relay {
-    return getOrInsert(
-      this.#relays,
+    return this.#relays.getOrInsertComputed(
       `${this.#options.isForClients ? 0 : from}>${to}`,
       () =>
         new Relay(this.patience, this.#options.isForClients ? undefined : new FollowerWatch(from, to, this.partitions)),

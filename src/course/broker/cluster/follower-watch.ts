@@ -5,7 +5,6 @@ import { apis } from '../../../protocol/apis.ts'
 import { decodeRequestBody, decodeRequestHeader } from '../../../protocol/headers.ts'
 import { ProtocolError, unlessMalformed } from '../../../protocol/protocol-error.ts'
 import type { Decoded } from '../../../protocol/schema.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 import type { Partition } from '../client/partition.ts'
 import { DEBUGGER } from '../client/requests.ts'
 import type { Frames } from '../frames.ts'
@@ -54,7 +53,7 @@ export class FollowerWatch {
   }
 
   sightingOf(partition: Partition): Sighting {
-    return getOrInsert(this.#sightings, partition, () => ({ exchanges: new Map() }))
+    return this.#sightings.getOrInsertComputed(partition, () => ({ exchanges: new Map() }))
   }
 
   /** Returns undefined for a request that is no part of replication. */
@@ -109,7 +108,7 @@ export class FollowerWatch {
     for (const [partition, { fetchOffset, currentLeaderEpoch }] of entries) {
       const sighting = this.sightingOf(partition)
       if (exchange.api === apis.fetch) Object.assign(sighting, { fetchOffset, fetchEpoch: currentLeaderEpoch })
-      getOrInsert(sighting.exchanges, exchange.api.key, () => exchange)
+      sighting.exchanges.getOrInsertComputed(exchange.api.key, () => exchange)
     }
     return { exchange, asked: new Map(entries) }
   }

@@ -7,6 +7,7 @@ import { describeEnd, type Exit } from '../../../real/processes/exit.ts'
 import { ProcessGroup } from '../../../real/processes/process-group.ts'
 import type { CommandLine } from '../../../real/processes/process-tree.ts'
 import { secrets } from '../../../real/secrets/secrets.ts'
+import { jsonIn } from '../../../world/caught.ts'
 import { deliver, piecesOf } from '../delivery.ts'
 import { Mistake } from '../mistake.ts'
 import { type Patience, WAIT_SECONDS } from '../patience.ts'
@@ -156,11 +157,7 @@ export class Program {
 }
 
 function parsed(line: string): Readonly<Record<string, unknown>> {
-  try {
-    return Object(JSON.parse(line))
-  } catch {
-    return {}
-  }
+  return Object(jsonIn(line))
 }
 
 function endText(id: number, exit: Exit): Bilingual {

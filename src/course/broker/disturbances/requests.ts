@@ -3,7 +3,6 @@
 import { inBoth } from '../../../lab/bilingual.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 import { expectVersions, NO_SOFTWARE } from '../checks/descriptions.ts'
 import { Group } from '../checks/group.ts'
 import { expectRetry, findCoordinator, newProducerId, newProducerIds } from '../checks/producers.ts'
@@ -175,7 +174,7 @@ function offsetCommit(cluster: Cluster, { place }: Partition): Parts {
   const groups = new Map<Connection, Group>()
   return {
     send: (connection) =>
-      getOrInsert(groups, connection, () => new Group(`shop-${groups.size}`, place)).commit(connection),
+      groups.getOrInsertComputed(connection, () => new Group(`shop-${groups.size}`, place)).commit(connection),
     async audit() {
       for (const group of groups.values()) await group.fetch(cluster.client()).reply()
     },

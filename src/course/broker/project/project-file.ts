@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Language } from '../../../lab/bilingual.ts'
+import { jsonIn } from '../../../world/caught.ts'
 import { InvalidFolder, readSourceFile } from '../../folder/course-folder.ts'
 
 /** Its name among the assignments of `samsa grade`. */
@@ -23,7 +24,7 @@ export function projectIn(folder: string): Project | undefined {
 }
 
 function parseProject(text: string): Project {
-  const { language = 'en', run, build, ...others } = objectIn(text) ?? {}
+  const { language = 'en', run, build, ...others }: Record<string, unknown> = Object(jsonIn(text))
   const isLine = (value: unknown): value is string =>
     typeof value === 'string' && value.trim() !== '' && !value.includes('\0')
   const isValid = (language === 'en' || language === 'ko') && isLine(run) && (build === undefined || isLine(build))
@@ -36,12 +37,4 @@ function parseProject(text: string): Project {
 /** A project may be graded on another system. Only Windows has Python's launcher, and its shell does not take `./`. */
 function onThisSystem(line: string): string {
   return process.platform === 'win32' ? line.replace(/^\.\//, '.\\') : line.replace(/^py /, 'python3 ')
-}
-
-function objectIn(text: string): Readonly<Record<string, unknown>> | undefined {
-  try {
-    return Object(JSON.parse(text))
-  } catch {
-    return undefined
-  }
 }

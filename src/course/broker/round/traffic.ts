@@ -4,7 +4,6 @@ import { inBoth } from '../../../lab/bilingual.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { checkHistory } from '../../../workloads/checker/check-history.ts'
 import { History } from '../../../workloads/history/history.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 import type { Connection, Pending } from '../client/connection.ts'
 import type { Partition } from '../client/partition.ts'
 import type { Outcome } from '../client/requests.ts'
@@ -60,7 +59,7 @@ export class Traffic {
     while (!this.#maySend) await cluster.patience.until(() => this.#maySend, Infinity)
     const { leader, epoch } = partition
     const program = cluster.program(leader)
-    const connection = getOrInsert(connections, program, () => cluster.connect(leader))
+    const connection = connections.getOrInsertComputed(program, () => cluster.connect(leader))
     const sent = await send(connection)
     for (const { exchange } of sent) if (!(await this.#awaitEnd(connection, exchange))) break
     const results: Result[] = []

@@ -1,6 +1,5 @@
 /** Notes which submissions have the same work. It does not judge: a short solution may be the same by chance, and no points change. */
 
-import { getOrInsert } from '../../../world/maps.ts'
 import { inBoth, type Language } from '../../bilingual.ts'
 
 export interface Marked {
@@ -16,12 +15,12 @@ const LISTED_MAX = 5
 /** Returns the notes of each submission: one for each set of others with which it shares something. */
 export function identicalNotes(all: readonly Marked[], language: Language): readonly (readonly string[])[] {
   const owners = new Map<string, Set<Marked>>()
-  for (const each of all) for (const [, print] of each.prints) getOrInsert(owners, print, () => new Set()).add(each)
+  for (const each of all) for (const [, print] of each.prints) owners.getOrInsert(print, new Set()).add(each)
   return all.map((each) => {
     const shared = new Map<string, Set<string>>()
     for (const [what, print] of each.prints) {
       const others = [...owners.get(print)!].filter((other) => other !== each).map(({ label }) => label)
-      if (others.length > 0) getOrInsert(shared, listOf(others), () => new Set()).add(what)
+      if (others.length > 0) shared.getOrInsert(listOf(others), new Set()).add(what)
     }
     return [...shared].map(([others, whats]) => `${HEAD[language]}${others} (${listOf([...whats])})`)
   })

@@ -82,8 +82,13 @@ function collect(students: Map<string, Collected>, path: string, line: string): 
   const written = { ...studentIn(address), name: address.student.normalize('NFC') }
   const { key, student } = identify(written, path)
   const isNameless = identityOf(written) === ''
-  const known = students.get(key) ?? { student, isNameless, names: new Map(), files: new Set(), lines: new Set() }
-  students.set(key, known)
+  const known = students.getOrInsertComputed(key, () => ({
+    student,
+    isNameless,
+    names: new Map(),
+    files: new Set(),
+    lines: new Set(),
+  }))
   known.names.set(identityOf({ name: student.name, number: '' }), student.name)
   known.files.add(path)
   known.lines.add(line)

@@ -3,6 +3,7 @@
  * a file, they last until the page is closed. So do those of a slide, whose scene is nobody's homework.
  */
 
+import { unlessFailed } from '../../../world/caught.ts'
 import { slideQuery } from '../slide-query.ts'
 
 const PREFIX = 'samsa lab '
@@ -18,11 +19,7 @@ export class BrowserStorage {
 
   get(key: string): string | undefined {
     if (slideQuery !== undefined) return this.#unsaved.get(key)
-    try {
-      return this.#unsaved.get(key) ?? localStorage.getItem(PREFIX + key) ?? undefined
-    } catch {
-      return undefined
-    }
+    return unlessFailed(() => this.#unsaved.get(key) ?? localStorage.getItem(PREFIX + key) ?? undefined)
   }
 
   set(key: string, text: string): void {

@@ -6,6 +6,7 @@
  */
 
 import { createDecipheriv, getCipherInfo, hash, pbkdf2Sync } from 'node:crypto'
+import { unlessFailed } from '../../../world/caught.ts'
 import { DerError, DerValue, Tag } from '../der.ts'
 import { decryptRc2 } from './rc2.ts'
 import { StoreError } from './store-contents.ts'
@@ -31,12 +32,8 @@ export function decrypt(algorithm: DerValue, encrypted: Buffer, password: string
   const plain = supported(SCHEMES, algorithm)(algorithm, encrypted, password)
   // One wrong password in 256 gives valid padding.
   if (plain?.[0] !== Tag.sequence) return undefined
-  try {
-    const value = new DerValue(plain, 'BER')
-    return value.encoded.length === plain.length ? value : undefined
-  } catch {
-    return undefined
-  }
+  const value = unlessFailed(() => new DerValue(plain, 'BER'))
+  return value?.encoded.length === plain.length ? value : undefined
 }
 
 function supported<T>(table: Readonly<Record<string, T>>, algorithm: DerValue): T {
@@ -168,11 +165,7 @@ function decryptDes(key: Buffer, iv: Buffer, encrypted: Buffer): Buffer | undefi
 function decryptBlocks(cipher: string, key: Buffer, iv: Buffer, encrypted: Buffer): Buffer | undefined {
   if (iv.length !== getCipherInfo(cipher)!.ivLength) throw new DerError('an initialization vector is invalid')
   const decipher = createDecipheriv(cipher, key, iv)
-  try {
-    return Buffer.concat([decipher.update(encrypted), decipher.final()])
-  } catch {
-    return undefined
-  }
+  return unlessFailed(() => Buffer.concat([decipher.update(encrypted), decipher.final()]))
 }
 
 /** The digest of the concatenated parts. */

@@ -8,7 +8,6 @@ import type { Variables } from '../../../project/variables.ts'
 import { secrets } from '../../../real/secrets/secrets.ts'
 import { FileError } from '../../../record-files/file-error.ts'
 import { abridged } from '../../../render/figures.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 import { namesDeadLetters } from '../../judge/comparison/telling-names.ts'
 import { findPrograms, projectAround } from '../../programs/find-programs.ts'
 import { essenceOf, type FoundProgram, pathFrom, SourceTree } from '../../programs/found-program.ts'
@@ -177,7 +176,7 @@ class Planner {
   }
 
   #wiringOf(survey: Survey): Wiring {
-    return getOrInsert(this.#wirings, survey, () => new Wiring(survey))
+    return this.#wirings.getOrInsertComputed(survey, () => new Wiring(survey))
   }
 
   /** A program that a sample needs is taken even if it must not start. Its command is then withheld. */

@@ -1,7 +1,6 @@
 /** The user, the password and the database with which a program connects to PostgreSQL at an address. */
 
 import { type Setting, snakeCase } from '../../../project/settings/setting.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 import { kinds, NAMES_DATABASE, type NamedAddress } from './addresses.ts'
 import type { Survey } from './survey.ts'
 
@@ -39,7 +38,7 @@ export class Logins {
       ]
       for (const [part, [ending]] of Object.entries(parts))
         if (ending.test(name))
-          for (const scope of scopes) getOrInsert(this.#settings, `${part} ${scope}`, () => []).push(setting)
+          for (const scope of scopes) this.#settings.getOrInsert(`${part} ${scope}`, []).push(setting)
     }
   }
 

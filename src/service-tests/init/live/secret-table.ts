@@ -3,7 +3,7 @@
 import { ProjectError } from '../../../project/project-error.ts'
 import { type Setting, snakeCase } from '../../../project/settings/setting.ts'
 import { secrets } from '../../../real/secrets/secrets.ts'
-import { getOrInsert } from '../../../world/maps.ts'
+import { unlessThrown } from '../../../world/caught.ts'
 import { pathFrom } from '../../programs/found-program.ts'
 import { SecretReader, secretAt, secretSpans } from '../../programs/settings/secret-references.ts'
 
@@ -42,7 +42,7 @@ export class SecretTable {
 
   #placeholder(owner: string, secret: string): string {
     secrets.add(secret)
-    const placeholder = getOrInsert(this.#placeholders, secret, () => {
+    const placeholder = this.#placeholders.getOrInsertComputed(secret, () => {
       this.#bySecret ??= Map.groupBy(this.#withSecrets, (each) => this.#secretOf(each))
       const source =
         this.#bySecret.get(secret)?.[0] ?? this.#byName.get(owner)?.find((each) => this.#secretOf(each) === secret)
@@ -62,11 +62,6 @@ export class SecretTable {
 
   /** Undefined if a test could not read it from there either. */
   #secretOf(setting: Setting): string | undefined {
-    try {
-      return this.#reader.read(this.#referenceOf(setting))
-    } catch (error) {
-      if (error instanceof ProjectError) return undefined
-      throw error
-    }
+    return unlessThrown(ProjectError, () => this.#reader.read(this.#referenceOf(setting)))
   }
 }

@@ -2,7 +2,6 @@
 
 import { resolved } from '../../../project/settings/placeholders.ts'
 import { type Setting, snakeCase } from '../../../project/settings/setting.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 import { CODE_FILE } from '../../programs/settings/code-settings.ts'
 
 export interface Topics {
@@ -141,8 +140,7 @@ class Names {
     ])
     this.#settings = new Map(configured.map(({ name, value }) => [snakeCase(name), value]))
     for (const [name, value] of this.#settings)
-      for (const { index } of name.matchAll(/^|(?<=_)/g))
-        getOrInsert(this.#byEnding, name.slice(index), () => []).push(value)
+      for (const { index } of name.matchAll(/^|(?<=_)/g)) this.#byEnding.getOrInsert(name.slice(index), []).push(value)
     this.#assignments = Map.groupBy(assignments, ({ name }) => name)
   }
 
@@ -169,7 +167,7 @@ class Names {
     const follow = (some: typeof all) =>
       topicNames(
         some.flatMap((each) =>
-          getOrInsert(this.#known, each, () => this.valuesOf(argumentsIn(each.code)[0]!, each.text, steps + 1)),
+          this.#known.getOrInsertComputed(each, () => this.valuesOf(argumentsIn(each.code)[0]!, each.text, steps + 1)),
         ),
       )
     const local = parts.length === 1 ? follow(all.filter((each) => each.text === text)) : []

@@ -7,7 +7,6 @@ import { portablePath } from '../../../project/project-files.ts'
 import { spellingsOf } from '../../../project/settings/framework-settings.ts'
 import { type Setting, snakeCase } from '../../../project/settings/setting.ts'
 import { isSecretName } from '../../../real/secrets/secret-names.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 import { CODE_FILE } from '../../programs/settings/code-settings.ts'
 import { kinds, type NamedAddress } from './addresses.ts'
 import { Logins } from './logins.ts'
@@ -258,7 +257,8 @@ export class Wiring {
     if (known !== undefined) return known
     const server = { name, target, port, address }
     const ofHost = address.template === '{@.host}' ? [] : [`host ${kind} ${host}`]
-    for (const key of [`name ${name}`, `target ${target}`, ...ofHost]) getOrInsert(this.#known, key, () => server)
+    for (const key of [`name ${name}`, `target ${target}`, ...ofHost])
+      this.#known.getOrInsertComputed(key, () => server)
     this.servers.push(server)
     return server
   }

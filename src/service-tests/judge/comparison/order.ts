@@ -4,7 +4,6 @@
  */
 
 import { assert } from '../../../world/assert.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 import type { InputNames } from '../outcome/input-names.ts'
 import { nonEmptyGroups } from '../outcome/non-empty.ts'
 import { type Item, isStream, labelOf, type Outcome, type Place } from '../outcome/outcome.ts'
@@ -70,7 +69,7 @@ function sequencesIn({ kind, fields, groups }: GroupedPlace, items: readonly Ite
     const [lane, ...others] = (groups.get(key)?.inputs ?? []).map((input) => lanes.get(input))
     if (lane === undefined || others.some((other) => other?.name !== lane.name)) continue
     if (kind === 'topic' && !item.has('key')) continue
-    getOrInsert(sequences, `${lane.name} ${item.get('key')}`, () => ({ lane, keys: [] })).keys.push(key)
+    sequences.getOrInsertComputed(`${lane.name} ${item.get('key')}`, () => ({ lane, keys: [] })).keys.push(key)
   }
   // The requests of one input may be sent together.
   const isOrdered = (lane: Lane, { length }: readonly string[]) => kind === 'topic' || length <= lane.inputCount

@@ -19,8 +19,8 @@ export function judgeProcessed(
   expectation: Expectation,
 ): readonly Partial<Judgement>[] {
   const lacks = found.filter(({ kind }) => kind === 'lost' || kind === 'changed')
-  const isComplete = (name: string) => lacks.every(({ inputs }) => inputs.length > 0 && !inputs.includes(name))
-  return parked.filter(isComplete).map((name) => {
+  const hasAllEffects = (name: string) => lacks.every(({ inputs }) => inputs.length > 0 && !inputs.includes(name))
+  return parked.filter(hasAllEffects).map((name) => {
     const effects = effectsOf(name, expectation)
     const record = effects.find(({ place }) => place.kind === 'topic' && !mayRepeatIn(place, expectation.options))
     if (record === undefined) return { warnings: effects.length === 0 ? [] : [PROCESSED] }

@@ -1,7 +1,6 @@
 /** Compares the items of one place with those of the healthy runs. Each item is matched with its original, or is a difference. */
 
 import { assert } from '../../../world/assert.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 import { type Item, isStream, labelOf, type Place } from '../outcome/outcome.ts'
 import { isIgnoredField, mayRepeatIn } from './compare-options.ts'
 import { judgeCounter } from './counters.ts'
@@ -98,7 +97,7 @@ class PlaceComparison {
     const short = originals.filter(isShort).reverse()
     const match = (original: string, { items }: Group) => {
       const wasShort = isShort(original)
-      for (const item of items) getOrInsert(this.#matched, original, () => []).push(item)
+      for (const item of items) this.#matched.getOrInsert(original, []).push(item)
       if (!wasShort || isShort(original)) return
       const at = short.lastIndexOf(original)
       assert(at >= 0, 'an original that lacks items is listed as short')

@@ -97,7 +97,7 @@ export class FieldIndex {
     const byField = getOrInsert(this.#byPlace, label, () => {
       const found = new Map<string, Item[]>()
       for (const item of this.#places.get(label)?.items ?? [])
-        for (const name of item.keys()) getOrInsert(found, name, () => []).push(item)
+        for (const name of item.keys()) found.getOrInsert(name, []).push(item)
       return found
     })
     return byField.get(field) ?? []
@@ -105,7 +105,7 @@ export class FieldIndex {
 
   valuesOf(wanted: FieldOf): ReadonlySet<string> {
     const items = this.itemsWith(wanted)
-    return getOrInsert(this.#values, items, () => new Set(items.map((item) => idIn(item, wanted))))
+    return this.#values.getOrInsertComputed(items, () => new Set(items.map((item) => idIn(item, wanted))))
   }
 }
 

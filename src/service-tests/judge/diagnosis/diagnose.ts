@@ -31,7 +31,7 @@ function blameFor(evidence: Evidence, order: StepOrder): Blame | undefined {
   if (disturbance === 'no-offsets' && (kind === 'lost' || kind === 'changed')) return { mistake: 'skipped-backlog' }
   if (evidence.hasCrashed)
     return ['broker', 'error', 'outage', 'doubt'].includes(disturbance) ? { mistake: 'unhandled-error' } : undefined
-  if (isStuck) return ofStandstill(evidence, order)
+  if (isStuck) return ofStuckRun(evidence, order)
   if (kind === undefined) return ofCheck(evidence, order)
   const step = order.writer()
   if (step === undefined || differences[0]!.isParked) return undefined
@@ -53,7 +53,7 @@ function blameFor(evidence: Evidence, order: StepOrder): Blame | undefined {
   return hasSwallowed(evidence, order) ? { mistake: 'swallowed-error', step: order.struck, other: step } : undefined
 }
 
-function ofStandstill(evidence: Evidence, order: StepOrder): Blame | undefined {
+function ofStuckRun(evidence: Evidence, order: StepOrder): Blame | undefined {
   if (evidence.refusedCommits > REFUSED_COMMITS_MAX)
     return { mistake: 'retried-commit', step: order.after.findLast(isCommit) }
   const step = order.endlessRetry()

@@ -1,6 +1,5 @@
 /** Finds the writes that have succeeded, and whose transaction was then not committed. A trail has no BEGIN and no ROLLBACK. */
 
-import { getOrInsert } from '../../../world/maps.ts'
 import { type Evidence, serverOf, type TrailStep } from './evidence.ts'
 
 export function rolledBack({ steps, healthy }: Evidence): ReadonlySet<TrailStep> {
@@ -14,8 +13,8 @@ function writesByEnd(steps: readonly TrailStep[]): Record<'committed' | 'broken'
   const broken: TrailStep[] = []
   const byInstance = new Map<string, Map<string, TrailStep[]>>()
   for (const step of steps) {
-    const byServer = getOrInsert(byInstance, step.who, () => new Map())
-    const open = getOrInsert(byServer, serverOf(step), () => [])
+    const byServer = byInstance.getOrInsert(step.who, new Map())
+    const open = byServer.getOrInsert(serverOf(step), [])
     if (step.kind === 'exit') broken.push(...[...byServer.values()].flat())
     if (step.kind === 'exit' || step.kind === 'done') byServer.clear()
     else if (step.fate !== undefined) broken.push(...open.splice(0))

@@ -1,6 +1,5 @@
 /** Finds the instances that live, and have left their group or no longer fetch. Only their requests show that. */
 
-import { getOrInsert } from '../../../world/maps.ts'
 import type { TrailStep } from './evidence.ts'
 
 type Instance = Pick<TrailStep, 'who' | 'process'>
@@ -23,7 +22,7 @@ export class StoppedConsumers {
   readonly #heard = new Map<string, Heard>()
 
   note({ who, process }: Instance, api: string, body: Readonly<Record<string, unknown>>, atUs: number): void {
-    const heard = getOrInsert(this.#heard, who, () => ({
+    const heard = this.#heard.getOrInsertComputed(who, () => ({
       who,
       process,
       sinceUs: atUs,

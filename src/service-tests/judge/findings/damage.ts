@@ -1,7 +1,6 @@
 /** The damage that the judge's differences stand for. */
 
 import type { Damage } from '../../../sim/facts/explanation.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 import type { Difference } from '../comparison/difference.ts'
 import { type TrailStep, writersOf } from '../diagnosis/evidence.ts'
 import { routeOfSite } from '../sites/same-site.ts'
@@ -25,7 +24,7 @@ export function writersIn(steps: readonly TrailStep[]): Writers {
     const ofRoute = all.filter((site) => routeOfSite(site) === place.name)
     return ofRoute.length > 0 ? ofRoute : all
   }
-  return (place) => getOrInsert(known, place.name, () => findWriters(place))
+  return (place) => known.getOrInsertComputed(place.name, () => findWriters(place))
 }
 
 export function damageOf({ kind, place }: Difference, writers: Writers): Damage {

@@ -1,7 +1,6 @@
 /** Counts the errors that a service logs without any fault. One for each input may mean that part of its work is never tested. */
 
 import { type LogMessage, patternOf } from '../../../render/log-reader.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 import { errorTextOf, quoted, ROUTINE } from './last-error.ts'
 
 type Logged = Pick<LogMessage, 'what' | 'details'>
@@ -14,7 +13,7 @@ export class RepeatedErrors {
   add(error: Logged): void {
     const pattern = patternOf(error.what)
     if (ROUTINE.test(pattern) || (this.#byPattern.size >= PATTERNS_MAX && !this.#byPattern.has(pattern))) return
-    getOrInsert(this.#byPattern, pattern, () => ({ first: error, count: 0 })).count++
+    this.#byPattern.getOrInsertComputed(pattern, () => ({ first: error, count: 0 })).count++
   }
 
   /** A sentence, if one error has come at least as often as an input. */

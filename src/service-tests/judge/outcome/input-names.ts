@@ -1,6 +1,5 @@
 /** Gives each input a name, and finds the inputs that a value mentions. Inputs with one key share their name. */
 
-import { getOrInsert } from '../../../world/maps.ts'
 import { type Item, isIdField } from './outcome.ts'
 import { withoutTimes } from './times.ts'
 
@@ -16,8 +15,7 @@ export class InputNames {
 
   constructor(inputs: readonly Item[]) {
     const values = new Map<string, Set<string>>()
-    for (const [field, value] of inputs.flatMap((input) => [...input]))
-      getOrInsert(values, field, () => new Set()).add(value)
+    for (const [field, value] of inputs.flatMap((input) => [...input])) values.getOrInsert(field, new Set()).add(value)
     const rank = (field: string) => (field === 'key' ? 0 : isIdField(field) ? 1 : 2)
     const varying = [...values].filter(([, all]) => all.size > 1)
     this.#fields = (varying.length > 0 ? varying : [...values])

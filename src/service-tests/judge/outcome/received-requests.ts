@@ -2,7 +2,6 @@
 
 import { decodeUtf8 } from '../../../protocol/utf8.ts'
 import { routeOf } from '../../../sim/faults/step.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 import type { Unjudged } from '../comparison/unjudged.ts'
 import { graphqlFailureOf, graphqlOperationOf } from '../sites/graphql.ts'
 import { isRead } from '../sites/routes.ts'
@@ -82,7 +81,7 @@ export class ReceivedRequests {
   }
 
   #add(host: string, { method, path, arrival }: ReceivedRequest, item: Item): void {
-    const requests = getOrInsert(this.#received, host + routeOf(path), () => new Map<unknown, Kept>())
+    const requests = this.#received.getOrInsertComputed(host + routeOf(path), () => new Map<unknown, Kept>())
     const parts = splitAt('body', item)
     const partsWithKey = new Map<string | undefined, number>()
     const firstKey = keyOf(item)
@@ -92,7 +91,7 @@ export class ReceivedRequests {
       partsWithKey.set(key, at + 1)
       const sameAs = key === undefined ? REPEATABLE.includes(method) && withoutTimes([...part].join()) : `${key} ${at}`
       const identity = sameAs === false ? part : `${method} ${path} ${sameAs}`
-      const kept = getOrInsert(requests, identity, () => ({ item: part, arrival }))
+      const kept = requests.getOrInsertComputed(identity, () => ({ item: part, arrival }))
       if (method === 'PUT' && part === parts[0]) this.#notePut(host + path, { item: kept.item, arrival })
     }
   }

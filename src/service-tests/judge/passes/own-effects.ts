@@ -1,7 +1,6 @@
 /** Compares the effects of each pass with those of the healthy passes. A pass is compared again only if it has changed. */
 
 import { assert } from '../../../world/assert.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 import type { CompareOptions } from '../comparison/compare-options.ts'
 import { type Difference, type Judgement, together } from '../comparison/difference.ts'
 import { compare } from '../comparison/differences.ts'
@@ -43,7 +42,7 @@ export class OwnEffects {
     this.#effects = new Map()
     for (const effect of effects)
       for (const pass of new Set(effect.inputs.map((input) => input.pass)))
-        getOrInsert(this.#effects, pass, () => []).push(effect)
+        this.#effects.getOrInsert(pass, []).push(effect)
     for (const pass of this.#judgements.keys()) {
       const before = earlier.get(pass) ?? []
       const now = this.effectsOf(pass)

@@ -16,7 +16,7 @@ import { faultWords } from '../sites/site-table.ts'
 const LINES_MAX = 18
 const NOTES_MAX = 3
 const CODE_LINES_MAX = 5
-const OF_STANDSTILLS = 'Where the service stays stuck, the inputs that wait and the totals are not judged.'
+const OF_STUCK_RUNS = 'Where the service stays stuck, the inputs that wait and the totals are not judged.'
 const UNKNOWN = 'The cause is not known, because these steps do not show one. The report has the whole story.'
 
 /** All of a finding but its entry, which needs its last failure. So it can be printed as soon as the first is known. */
@@ -97,7 +97,7 @@ export function acceptedLines(results: readonly AcceptedResult[]): readonly stri
   const stale = results.filter(({ isStale }) => isStale).map(({ id }) => id)
   const sentences = [
     ...(seen.length === 0 ? [] : [`Accepted ${counted(seen.length, 'finding')}: ${abridged(seen, 10)}.`]),
-    ...(results.some(({ id, count }) => count > 0 && id.startsWith('stuck-')) ? [OF_STANDSTILLS] : []),
+    ...(results.some(({ id, count }) => count > 0 && id.startsWith('stuck-')) ? [OF_STUCK_RUNS] : []),
     ...(stale.length === 0 ? [] : [`Remove from --accepted what no longer fails: ${abridged(stale, 10)}.`]),
   ]
   return sentences.length === 0 ? [] : [sentences.join(' ')]

@@ -14,7 +14,6 @@ import type { OffsetCommitRequest } from '../../../protocol/messages/08-offset-c
 import { ACKNOWLEDGE_TYPE, type ShareAcknowledgeRequest } from '../../../protocol/messages/79-share-acknowledge.ts'
 import { abridged } from '../../../render/figures.ts'
 import type { LogMessage } from '../../../render/log-reader.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 import type { ProcessEvent } from '../processes/instance.ts'
 import type { MemberFields } from '../processes/traffic.ts'
 import { Complaints } from './complaints.ts'
@@ -174,8 +173,7 @@ export class Activity {
   admits(process: number, request: InterceptedRequest): boolean {
     const life = this.lifeOf(process)
     this.isRepeatedCommit = false
-    const connection = this.#connections.get(request.context.session) ?? { life, lateFetches: 0 }
-    this.#connections.set(request.context.session, connection)
+    const connection = this.#connections.getOrInsertComputed(request.context.session, () => ({ life, lateFetches: 0 }))
     if (connection.life !== life) {
       if (isFetch(request.api.name) && ++connection.lateFetches >= FETCHES_OF_SURVIVOR) this.hasSurvivor = true
       return true
@@ -220,7 +218,7 @@ export class Activity {
     if (isOfShareSession(name)) this.#noteAcknowledgements(actor, request)
     if (api !== 'Fetch') return
     for (const { topic, partition } of request.partitions())
-      if (life.fetched.size < NAMES_MAX) getOrInsert(life.fetched, topic, () => new Set()).add(partition)
+      if (life.fetched.size < NAMES_MAX) life.fetched.getOrInsert(topic, new Set()).add(partition)
   }
 
   #noteAcknowledgements(actor: string, request: InterceptedRequest): void {

@@ -8,7 +8,6 @@
 import { UUID } from '../../../record-files/ids/id-forms.ts'
 import { FIRST_NUMBER } from '../../../record-files/sample-lines.ts'
 import { abridged } from '../../../render/figures.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 import type { PassInput } from '../../judge/passes/pass.ts'
 
 const DIGITS = 7
@@ -86,8 +85,8 @@ export class Ledger {
     this.passes[input.pass] ??= []
     this.passes[input.pass]!.push(input)
     this.#byNumber.set(input.number, [input])
-    if (input.entity !== undefined) getOrInsert(this.#byNumber, input.entity, () => []).push(input)
-    for (const id of input.ids?.values() ?? []) getOrInsert(this.#byNumber, id, () => []).push(input)
+    if (input.entity !== undefined) this.#byNumber.getOrInsert(input.entity, []).push(input)
+    for (const id of input.ids?.values() ?? []) this.#byNumber.getOrInsert(id, []).push(input)
     return input
   }
 

@@ -54,8 +54,7 @@ export class Refusals {
   }
 
   addResponse(api: Api, response: Readonly<Record<string, unknown>>): void {
-    const counts = this.#responses.get(api.name) ?? new RequestCounts(api.response)
-    this.#responses.set(api.name, counts)
+    const counts = this.#responses.getOrInsertComputed(api.name, () => new RequestCounts(api.response))
     counts.byErrorCode.clear()
     counts.addErrors(response)
   }

@@ -65,12 +65,12 @@ async function awaitEffects(service: Service, inputs: readonly Input[]): Promise
   const { effects, clock } = service
   const sinceMs = clock.nowMs()
   const countOpen = () => inputs.filter(effects.differs).length
-  const isComplete = () => !inputs.some(effects.differs) && effects.judge.hasExactTotals
+  const hasAllEffects = () => !inputs.some(effects.differs) && effects.judge.hasExactTotals
   let openBefore: number
   do {
     openBefore = countOpen()
-    await service.settle(sinceMs, 'changed', isComplete)
-  } while (!isComplete() && !effects.isQuiet(sinceMs) && countOpen() < openBefore)
+    await service.settle(sinceMs, 'changed', hasAllEffects)
+  } while (!hasAllEffects() && !effects.isQuiet(sinceMs) && countOpen() < openBefore)
 }
 
 /** The most consecutive inputs for which the condition holds. */

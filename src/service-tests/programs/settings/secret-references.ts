@@ -13,7 +13,6 @@ import type { Setting } from '../../../project/settings/setting.ts'
 import type { Variables } from '../../../project/variables.ts'
 import { namedSecretsInWord } from '../../../real/secrets/named-secrets.ts'
 import type { Span } from '../../../real/secrets/spans.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 import { CODE_FILE, codeSettings, withoutComments } from './code-settings.ts'
 
 const PLACEHOLDER = /\{secret\.([\w-]+)\}/g
@@ -36,15 +35,15 @@ export class SecretReader {
     if (!isFile(path)) return undefined
     const value =
       names[0] === undefined
-        ? getOrInsert(this.#files, path, () => valuesIn(path))(name)
+        ? this.#files.getOrInsertComputed(path, () => valuesIn(path))(name)
         : this.#variablesOf(path, names[0])[name]
     return typeof value === 'string' ? secretAt(value, secretSpans(name, value)[0] ?? [0, value.length]) : undefined
   }
 
   #variablesOf(path: string, service: string): Variables {
-    const found = getOrInsert(this.#composeFiles, path, () => readComposeFile(path)).services.find(
-      ({ name }) => name === service,
-    )
+    const found = this.#composeFiles
+      .getOrInsertComputed(path, () => readComposeFile(path))
+      .services.find(({ name }) => name === service)
     requireValues(found)
     return found?.env ?? {}
   }

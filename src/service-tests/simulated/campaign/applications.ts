@@ -66,7 +66,5 @@ function withoutAccepted(result: RunResult, plan: Plan): RunResult {
 }
 
 function open(file: string): Promise<Application> {
-  const application = opened.get(file) ?? Application.open(file)
-  opened.set(file, application)
-  return application
+  return opened.getOrInsertComputed(file, () => Application.open(file))
 }

@@ -8,6 +8,7 @@
 
 import { pathToFileURL } from 'node:url'
 import { types } from 'node:util'
+import { unlessFailed } from '../../../world/caught.ts'
 import { linkedFunction, type ModuleLink, type ModuleRequest } from './compile/module-syntax.ts'
 import type { OwnModule } from './module-class.ts'
 import { type Condition, isPackageFile } from './resolver.ts'
@@ -242,11 +243,5 @@ export function isNamespace(exports: unknown): boolean {
 
 /** TypeScript's own output gives undefined for an export that is read too early, and entities that refer to each other rely on that. */
 function orUndefined(get: () => unknown): () => unknown {
-  return () => {
-    try {
-      return get()
-    } catch {
-      return undefined
-    }
-  }
+  return () => unlessFailed(get)
 }

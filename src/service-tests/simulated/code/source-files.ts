@@ -6,7 +6,6 @@ import { compileFunction } from 'node:vm'
 import type { TsConfigResult } from 'get-tsconfig'
 import { readText } from '../../../project/project-files.ts'
 import { slowWork } from '../../../real/slow-work.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 import { messageOf } from '../../../world/message-of.ts'
 import { withPrismaHooks } from '../prisma/runtime-hooks.ts'
 import { withoutSandbox } from '../sandbox/sandbox.ts'
@@ -191,5 +190,5 @@ function wrapped(head: string, code: string, filename: string): Pick<SourceFile,
 
 /** Only the first process would otherwise pay for the random numbers and timers of the work. */
 function cached<T>(known: Map<string, T>, key: string, compute: () => T): T {
-  return getOrInsert(known, key, () => withoutSandbox(compute))
+  return known.getOrInsertComputed(key, () => withoutSandbox(compute))
 }

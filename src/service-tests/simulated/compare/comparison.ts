@@ -4,6 +4,7 @@ import { secrets } from '../../../real/secrets/secrets.ts'
 import type { OnWire } from '../../../sim/facts/facts.ts'
 import type { CheckFailed } from '../../../sim/programs/check-failed.ts'
 import type { ObservedModel, ProgramContext } from '../../../sim/programs/program.ts'
+import { unlessThrown } from '../../../world/caught.ts'
 import type { Difference } from '../../judge/comparison/difference.ts'
 import { type Comparison, compare } from '../../judge/comparison/differences.ts'
 import { passedDuplicates } from '../../judge/comparison/duplicates.ts'
@@ -375,12 +376,7 @@ export class RunComparison {
     const hasEffects = mayUseEffects || steps().some(({ step, canBeLost }) => step === 'effect' && !canBeLost)
     const outside = hasEffects ? definition.outside : undefined
     const sources = { ...definition, participation, databases, records: this.#records, received: this.received }
-    try {
-      return readOutcome({ ...sources, feeder, outside, clock: this.#clock })
-    } catch (error) {
-      if (error instanceof NotReadable) return undefined
-      throw error
-    }
+    return unlessThrown(NotReadable, () => readOutcome({ ...sources, feeder, outside, clock: this.#clock }))
   }
 
   /** The outcome is complete if the work is idempotent, although the group would never get to any later record. */

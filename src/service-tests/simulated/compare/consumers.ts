@@ -6,7 +6,6 @@ import type { OnWire } from '../../../sim/facts/facts.ts'
 import type { FactOf } from '../../../sim/model/facts.ts'
 import { subscriptionIn } from '../../../sim/model/groups/catalog.ts'
 import type { ObservedModel } from '../../../sim/programs/program.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 import type { Activity } from '../run/activity.ts'
 import type { CommittedRecords } from '../run/committed-records.ts'
 import type { Incarnation } from '../run/incarnation.ts'
@@ -37,7 +36,7 @@ export class Consumers {
   ) {
     this.#model = model
     const joins = (fact: FactOf<'JoinGroupRequest' | 'ConsumerGroupHeartbeatRequest'>) =>
-      getOrInsert(this.members, fact.body.groupId, () => new Set()).add(instanceOf(fact))
+      this.members.getOrInsert(fact.body.groupId, new Set()).add(instanceOf(fact))
     model.listen({
       JoinGroupRequest: joins,
       ConsumerGroupHeartbeatRequest: joins,
@@ -62,7 +61,7 @@ export class Consumers {
       },
       OffsetFetchRequest: ({ body }) => {
         for (const { groupId, topics } of body.groups.length > 0 ? body.groups : [body]) {
-          for (const { name } of topics ?? []) getOrInsert(this.groups, groupId, () => new Set()).add(name)
+          for (const { name } of topics ?? []) this.groups.getOrInsert(groupId, new Set()).add(name)
         }
       },
     })

@@ -6,7 +6,6 @@
 import { CAN_BE_SIMULATED } from '../../../sim/facts/violation.ts'
 import type { Plan } from '../../../sim/plan/plan.ts'
 import type { RunResult } from '../../../sim/run/verdict.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 import { type CompareOptions, isDeadLetters } from '../../judge/comparison/compare-options.ts'
 import { expectationOf } from '../../judge/comparison/expectation.ts'
 import { covers, stillUnjudged } from '../../judge/comparison/unjudged.ts'
@@ -95,7 +94,8 @@ export async function learn(
   const longer = (moreMs: number) => healthyPlan('base', { ...profile, timerMs: (profile.timerMs ?? 0) + moreMs })
   return {
     serial,
-    backlogAfter: (moreMs) => getOrInsert(backlogs, moreMs, () => run(longer(moreMs), ofBacklog).then(outcomeOf)),
+    backlogAfter: (moreMs) =>
+      backlogs.getOrInsertComputed(moreMs, () => run(longer(moreMs), ofBacklog).then(outcomeOf)),
     baseline: {
       expectation: { ...expectation, scope },
       commitsAll: runs.every(({ commitsAll }) => commitsAll),

@@ -13,7 +13,6 @@ import type { OnWire } from '../../../sim/facts/facts.ts'
 import type { Trigger } from '../../../sim/faults/fault.ts'
 import { autocommitOf, RESPOND, routeOf, type Step, stepApis } from '../../../sim/faults/step.ts'
 import type { ObservedModel } from '../../../sim/programs/program.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 import type { EventGap } from '../inputs/feeder.ts'
 import { struckApis } from '../plans/cells.ts'
 import type { CountedStep } from '../plans/profile.ts'
@@ -91,7 +90,7 @@ export class SiteRecorder {
     }
     this.#taken.push(taken)
     if (step.step === 'send' && step.when === 'before' && target === undefined)
-      getOrInsert(this.#unnamed, step.instance, () => []).push(taken)
+      this.#unnamed.getOrInsert(step.instance, []).push(taken)
   }
 
   observe(model: ObservedModel, instanceOf: (fact: Pick<OnWire, 'request'>) => Instance | undefined): void {

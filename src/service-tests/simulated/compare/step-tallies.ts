@@ -2,7 +2,6 @@
 
 import type { Step } from '../../../sim/faults/step.ts'
 import { routeOf } from '../../../sim/faults/step.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 import { isRead } from '../../judge/sites/routes.ts'
 import type { StepFailure, StepTally } from '../../judge/sites/step-health.ts'
 import type { StepResult } from '../network/party.ts'
@@ -50,7 +49,7 @@ export class StepTallies {
     const { failure, hasChanged } = result
     const target = result.target && routeOf(result.target)
     const site = siteOf({ ...result, process, step, target })
-    const tally = getOrInsert(this.#bySite, site, (): Tally => {
+    const tally = this.#bySite.getOrInsertComputed(site, (): Tally => {
       return {
         site,
         process,

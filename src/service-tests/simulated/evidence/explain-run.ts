@@ -7,7 +7,7 @@ import type { RunResult, Violation } from '../../../sim/run/verdict.ts'
 import type { Disturbance, Evidence } from '../../judge/diagnosis/evidence.ts'
 import { explain } from '../../judge/diagnosis/explain.ts'
 import { damagesOf, writersIn } from '../../judge/findings/damage.ts'
-import { lastingDifferences } from '../../judge/findings/standstill.ts'
+import { lastingDifferences } from '../../judge/findings/lasting-differences.ts'
 import { describeDifferences, findings } from '../../judge/report/verdict-words.ts'
 import type { ApplicationCode } from '../code/application-code.ts'
 import type { Baseline } from '../compare/comparison.ts'
@@ -80,12 +80,12 @@ export function withExplanation(result: RunResult, { plan, running, baseline, co
     ...violation.explanation,
     diagnosis,
     ...ofRecorded,
-    ...(isStuck && ofStandstill(violation, evidence)),
+    ...(isStuck && ofStuckRun(violation, evidence)),
   }
   return { ...result, violations: [{ ...violation, explanation }, ...others] }
 }
 
-function ofStandstill({ about, explanation }: Violation, evidence: Evidence): Partial<Explanation> {
+function ofStuckRun({ about, explanation }: Violation, evidence: Evidence): Partial<Explanation> {
   const lasting = lastingDifferences(evidence)
   if (lasting.length === 0) return {}
   return {

@@ -6,7 +6,6 @@ import type { OnWire } from '../../../sim/facts/facts.ts'
 import { type CallVerdict, RESPOND, routeOf, type Step } from '../../../sim/faults/step.ts'
 import type { FactOf } from '../../../sim/model/facts.ts'
 import type { ObservedModel } from '../../../sim/programs/program.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 import { marksIn, STEPS_MAX, type TrailStep, textIn } from '../../judge/diagnosis/evidence.ts'
 import { RefusedCommits } from '../../judge/diagnosis/refused-commits.ts'
 import { StoppedConsumers } from '../../judge/diagnosis/stopped-consumers.ts'
@@ -79,7 +78,7 @@ export class RunTrail {
     })
     const isRefusedAtOnce = verdict?.isRefused === true && !verdict.heldMs
     if (verdict !== undefined) Object.assign(noted, { isStruck: true, fate: isRefusedAtOnce ? 'failed' : 'dropped' })
-    if (this.#noted.length < STEPS_MAX) getOrInsert(this.#open, key, () => []).push(noted)
+    if (this.#noted.length < STEPS_MAX) this.#open.getOrInsert(key, []).push(noted)
   }
 
   noteResult(instance: string, result: StepResult): void {

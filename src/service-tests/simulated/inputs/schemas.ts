@@ -6,7 +6,6 @@ import type { FilledLine, SampleLine } from '../../../record-files/sample-lines.
 import type { EncodedParts } from '../../../record-files/schemas/sample-encoding.ts'
 import { encodedParts, INTEGER_BYTES } from '../../../record-files/schemas/sample-encoding.ts'
 import type { SchemaFile } from '../../../record-files/schemas/schema-file.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 import type { RecordParts } from '../../judge/outcome/records.ts'
 import type { ApplicationCode } from '../code/application-code.ts'
 import type { SimulatedSamples } from '../definition.ts'
@@ -24,13 +23,12 @@ export async function encoderOf(
   code: ApplicationCode,
   registry: RunRegistry | undefined,
 ): Promise<Encode> {
-  const files = schemaFiles.get(code) ?? new Map<string, Promise<SchemaFile>>()
-  schemaFiles.set(code, files)
+  const files = schemaFiles.getOrInsert(code, new Map())
   const read = async (given: SimulatedSamples['schema'] = {}) => {
     const name = typeof given === 'string' ? given : new Map(Object.entries(given)).get(topic)
     if (name === undefined) return undefined
     const { readSchemaFile } = await import('../../../record-files/schemas/schema-file.ts')
-    return getOrInsert(files, name, () => readSchemaFile(code.beside(name)))
+    return files.getOrInsertComputed(name, () => readSchemaFile(code.beside(name)))
   }
   const keyFormat = options.keyFormat && { type: options.keyFormat, option: 'samples.keyFormat' }
   const encoding = { key: await read(options.keySchema), value: await read(options.schema), keyFormat }

@@ -7,7 +7,6 @@ import type { CallVerdict, Step } from '../../../sim/faults/step.ts'
 import type { PlannedApplication } from '../../../sim/plan/plan.ts'
 import { CheckFailed } from '../../../sim/programs/check-failed.ts'
 import type { ObservedModel, ProgramContext } from '../../../sim/programs/program.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 import type { Participation } from '../limits/participation.ts'
 import type { Activity } from '../run/activity.ts'
 import type { CommittedRecords } from '../run/committed-records.ts'
@@ -144,7 +143,7 @@ export class Surroundings {
     if (this.#offsets === undefined) {
       this.#offsets = new Map()
       for (const commit of records.peek(OFFSETS_TOPIC, 'read_committed').flatMap(commitIn))
-        getOrInsert(this.#offsets, commit.name, () => new Map()).set(commit.group, commit.offset)
+        this.#offsets.getOrInsert(commit.name, new Map()).set(commit.group, commit.offset)
     }
     // A group with a random name gets first offsets that nobody uses.
     const used = [...(this.#offsets.get(`${topic}-${partition}`) ?? [])].filter(

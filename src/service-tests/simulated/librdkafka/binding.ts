@@ -6,7 +6,6 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import util from 'node:util'
-import { getOrInsert } from '../../../world/maps.ts'
 import { IN_REAL_TIME, type Sandbox, withoutSandbox } from '../sandbox/sandbox.ts'
 import { AdminClient } from './admin-client.ts'
 import { KafkaConsumer } from './consumer/kafka-consumer.ts'
@@ -42,7 +41,7 @@ const byFolder = new Map<string, Installed | undefined>()
 /** Returns the exports of the stand-in, or undefined if the file is another one. Forks of the packages are refused. */
 export function bindingAt(path: string, sandbox: Sandbox): object | undefined {
   if (basename(path) !== 'librdkafka.js') return undefined
-  const installed = getOrInsert(byFolder, dirname(path), () => withoutSandbox(() => installedIn(dirname(path))))
+  const installed = byFolder.getOrInsertComputed(dirname(path), () => withoutSandbox(() => installedIn(dirname(path))))
   if (installed === undefined) return undefined
   const { name, version, librdkafka, properties, methods } = installed
   if (versions[name]?.test(version) !== true) sandbox.refuse(`version ${version} of ${name}`, IN_REAL_TIME)

@@ -12,7 +12,7 @@ export interface Mistake {
   /** The process whose log may explain it. */
   readonly process?: string | undefined
   /** Whether it only says that a process gets nowhere, which can have many causes. */
-  readonly isOfStandstill?: boolean
+  readonly isOfStuckRun?: boolean
 }
 
 export const START_IT =
@@ -60,7 +60,7 @@ export function idleMistakes(
   return idle.filter(isMistake).map((part) => {
     const advice = part.isConsumer ? inputAdvice(part.emptyInputs, written) : START_IT
     const message = `${participation.idleClause(part)}, so the checks would pass without testing it (${MAY_IDLE}); ${advice}`
-    return { process: part.name, isOfStandstill: true, message }
+    return { process: part.name, isOfStuckRun: true, message }
   })
 }
 

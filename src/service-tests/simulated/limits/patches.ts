@@ -53,9 +53,7 @@ export class Patches {
 }
 
 export function propertiesOf(owner: object): Properties {
-  const properties = new Map<string | symbol, PropertyDescriptor>()
-  for (const key of Reflect.ownKeys(owner)) properties.set(key, Reflect.getOwnPropertyDescriptor(owner, key)!)
-  return properties
+  return new Map(Reflect.ownKeys(owner).map((key) => [key, Reflect.getOwnPropertyDescriptor(owner, key)!]))
 }
 
 /** The properties that were added or replaced. Node itself replaces many of its getters by their values on first use. */

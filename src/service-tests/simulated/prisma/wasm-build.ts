@@ -5,7 +5,6 @@
 
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { getOrInsert } from '../../../world/maps.ts'
 import { type Sandbox, withoutSandbox } from '../sandbox/sandbox.ts'
 
 /** Requests and responses are JSON. Further arguments differ between versions, and are passed on. */
@@ -44,7 +43,7 @@ const started = new WeakSet<Bindings>()
 /** `require` is that of Prisma's runtime, and `version` that of the generated client. */
 export function loadWasmBuild(sandbox: Sandbox, require: NodeJS.Require, version: string): WasmBuild {
   const path = join(runtimeFolder(sandbox, require, version), FILE)
-  const { module, jsonNull } = getOrInsert(compiled, path, () => withoutSandbox(() => compile(path)))
+  const { module, jsonNull } = compiled.getOrInsertComputed(path, () => withoutSandbox(() => compile(path)))
   const bindings: Bindings = require(`${path}.js`)
   if (!started.has(bindings)) {
     started.add(bindings)

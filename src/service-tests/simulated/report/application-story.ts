@@ -35,8 +35,8 @@ export function applicationStoryLines(shrunk: ShrunkFailure): readonly string[] 
 
 /** `LOST: the topic invoices`, or `CHECK FAILED: every payment is charged`. */
 export function applicationHeadline(violation: Violation): string {
-  const isStandstill = violation.kind === 'liveness' && !violation.isOfOwnCheck
-  return findingHeading(violation) ?? `${isStandstill ? 'NO PROGRESS' : 'CHECK FAILED'}: ${violation.invariant}`
+  const isStuck = violation.kind === 'liveness' && !violation.isOfOwnCheck
+  return findingHeading(violation) ?? `${isStuck ? 'NO PROGRESS' : 'CHECK FAILED'}: ${violation.invariant}`
 }
 
 /** The line of a test that runs this plan's faults again. */

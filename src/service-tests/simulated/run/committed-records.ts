@@ -78,9 +78,8 @@ export class CommittedRecords {
   }
 
   #recordsIn(batch: Batch, topic: string, log: PartitionLog): readonly ConsumedRecord[] {
-    const decoded = this.#decoded.get(log) ?? new Map<Batch, readonly ConsumedRecord[]>()
-    const records = decoded.get(batch) ?? decodeRecords(batch, topic, log.index)
-    this.#decoded.set(log, decoded.set(batch, records))
+    const decoded = this.#decoded.getOrInsert(log, new Map())
+    const records = decoded.getOrInsertComputed(batch, () => decodeRecords(batch, topic, log.index))
     return records
   }
 }

@@ -5,7 +5,6 @@ import { readEnvFile } from '../../../project/env-files/env-file.ts'
 import { ProjectError } from '../../../project/project-error.ts'
 import { isFile } from '../../../project/project-files.ts'
 import type { Variables } from '../../../project/variables.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 import { ApplicationError } from '../application-error.ts'
 import type { ApplicationCode } from '../code/application-code.ts'
 import type { Simulation } from '../definition.ts'
@@ -16,12 +15,13 @@ const known = new WeakMap<ApplicationCode, Map<string, Variables>>()
 
 /** Adds those variables to each `env`. @throws {ApplicationError} */
 export function withEnvSources(simulation: Simulation<unknown>, code: ApplicationCode): Simulation<unknown> {
-  const read = known.get(code) ?? new Map<string, Variables>()
-  known.set(code, read)
+  const read = known.getOrInsert(code, new Map())
   const processes = Object.entries(simulation.processes ?? {}).map(([name, process]) => {
     const { envFrom, env } = process
     if (envFrom === undefined) return [name, process]
-    const variables = getOrInsert(read, envFrom.join('\n'), () => variablesFrom(envFrom, (path) => code.beside(path)))
+    const variables = read.getOrInsertComputed(envFrom.join('\n'), () =>
+      variablesFrom(envFrom, (path) => code.beside(path)),
+    )
     return [name, { ...process, env: { ...variables, ...env } }]
   })
   return { ...simulation, processes: Object.fromEntries(processes) }

@@ -6,7 +6,6 @@
  */
 
 import { createHook, executionAsyncResource } from 'node:async_hooks'
-import { getOrInsert } from '../../../world/maps.ts'
 import { currentSandbox } from './sandbox.ts'
 
 export interface OwnCall {
@@ -134,7 +133,7 @@ function callsOnStack(isOwn: (path: string) => boolean): Origin {
   // V8 returns text if it is already preparing another trace.
   return (Array.isArray(stack) ? stack : []).flatMap((site) => {
     const path = site.getFileName() ?? ''
-    if (OF_CLIENTS.test(path)) getOrInsert(clientFunctions, path, () => new Set()).add(site.getFunctionName())
+    if (OF_CLIENTS.test(path)) clientFunctions.getOrInsert(path, new Set()).add(site.getFunctionName())
     if (site.isAsync() || !isOwn(path)) return []
     const caller = `${path}:${site.getEnclosingLineNumber()}:${site.getEnclosingColumnNumber()}`
     const call = { path, line: site.getLineNumber()!, column: site.getColumnNumber()!, caller }

@@ -109,10 +109,7 @@ export class GroupPositions {
       for (const what of decodeRecords(batch, OFFSETS_TOPIC, log.index).flatMap(commitIn).map(describeCommit)) {
         const fact = this.#requests.get(what)
         if (fact === undefined) continue
-        clauses.set(fact, [
-          ...(clauses.get(fact) ?? []),
-          `commits ${what}, generation ${fact.body.generationIdOrMemberEpoch}`,
-        ])
+        clauses.getOrInsert(fact, []).push(`commits ${what}, generation ${fact.body.generationIdOrMemberEpoch}`)
       }
       for (const [fact, own] of clauses) this.#add(fact, 'Commit', own.join('; '))
     }

@@ -41,8 +41,7 @@ export class ProcessJournal {
 
   /** Adds a statement that has changed nothing, unless the instance is repeating it. */
   addPoll(instance: string, key: string, what: () => string): void {
-    const polls = this.#polls.get(instance) ?? { shown: new Set(), repeats: 0 }
-    this.#polls.set(instance, polls)
+    const polls = this.#polls.getOrInsertComputed(instance, () => ({ shown: new Set(), repeats: 0 }))
     if (polls.shown.has(key)) polls.repeats++
     else {
       this.#addRepeats(instance)
@@ -69,8 +68,7 @@ export class ProcessJournal {
   }
 
   addOutput(instance: string, text: string): void {
-    const reader = this.#readers.get(instance) ?? new LogReader({ keepsFrames: false })
-    this.#readers.set(instance, reader)
+    const reader = this.#readers.getOrInsertComputed(instance, () => new LogReader({ keepsFrames: false }))
     for (const [at, line] of secrets.hideInOutput(stripVTControlCharacters(text)).split('\n').entries()) {
       const message = reader.read(line, at > 0)
       if (message !== undefined)

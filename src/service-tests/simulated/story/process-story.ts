@@ -7,7 +7,6 @@ import { problemsAfter } from '../../../render/problems.ts'
 import type { Violation } from '../../../sim/facts/violation.ts'
 import type { RunEntry } from '../../../sim/story/entry.ts'
 import { Likeness } from '../../../sim/story/likeness.ts'
-import { getOrInsert } from '../../../world/maps.ts'
 
 const types = ['Effect', 'Send', 'Receive', 'Commit', 'Rebalance', 'Exit', 'Log', 'Error', 'State', 'Expiry'] as const
 
@@ -83,7 +82,7 @@ export function decisiveSteps(entries: readonly RunEntry[], input?: string): rea
   const likeness = new Likeness(last.what)
   const byName = new Map<string, RunEntry[]>()
   for (const entry of entries.slice(0, -1).filter(({ type }) => type === last.type))
-    for (const name of likeness.sharedNames(entry)) getOrInsert(byName, name, () => []).push(entry)
+    for (const name of likeness.sharedNames(entry)) byName.getOrInsert(name, []).push(entry)
   // A name that many steps have is that of a place, and not of a record.
   const [rarest = []] = [...byName.values()].sort((a, b) => a.length - b.length)
   return rarest.length <= REPEATED_MAX ? rarest : []

@@ -38,8 +38,7 @@ export class LateRequests {
       Request: ({ request, isFromClient }) => {
         const key = isFromClient ? sessionKeyOf(request.api.key, request.body) : undefined
         if (key === undefined) return
-        const session = this.#sessions.get(key) ?? { number: 0, hasEnded: false }
-        this.#sessions.set(key, session)
+        const session = this.#sessions.getOrInsertComputed(key, () => ({ number: 0, hasEnded: false }))
         const isEnd = request.api === apis.endTxn
         if (session.hasEnded && !isEnd) session.number++
         session.hasEnded = isEnd

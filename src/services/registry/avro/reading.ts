@@ -44,8 +44,7 @@ class Comparison {
   #pairs = 0
 
   problems(reader: AvroType, writer: AvroType, place: string, depth: number): readonly string[] {
-    const ofReader = this.#known.get(reader) ?? new Map<AvroType, readonly string[]>()
-    this.#known.set(reader, ofReader)
+    const ofReader = getOrInsert(this.#known, reader, () => new Map())
     const known = ofReader.get(writer)
     if (known !== undefined) return known
     if (depth > DEPTH_MAX) return [`${at(place)}types are nested deeper than ${DEPTH_MAX} levels`]
@@ -85,8 +84,7 @@ class Comparison {
 
   /** The branches that could read the type: those with its name or an alias for it, or else those without a name. */
   #candidates(union: UnionType, writer: AvroType): readonly AvroType[] {
-    const byName = this.#branches.get(union) ?? branchesByName(union)
-    this.#branches.set(union, byName)
+    const byName = getOrInsert(this.#branches, union, () => branchesByName(union))
     const names = isNamed(writer) ? [writer.name, fullName(writer)] : ['']
     return names.flatMap((name) => byName.get(name) ?? [])
   }

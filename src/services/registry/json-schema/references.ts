@@ -1,5 +1,6 @@
 /** Resolves `$ref` within a schema and the schemas it references by name. Nothing is ever fetched. */
 
+import { unlessFailed } from '../../../world/caught.ts'
 import { isArray, isObject, type Json, MissingReference, SchemaError } from '../json.ts'
 
 /** A value in a document, with the URI that its own references are relative to. */
@@ -83,11 +84,7 @@ function follow(place: Place, step: string): Place | undefined {
 }
 
 function decoded(fragment: string): string {
-  try {
-    return decodeURIComponent(fragment)
-  } catch {
-    return fragment
-  }
+  return unlessFailed(() => decodeURIComponent(fragment)) ?? fragment
 }
 
 /** RFC 3986, section 5.2, for URIs without a query. The base may itself be relative. */

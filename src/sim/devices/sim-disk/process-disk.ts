@@ -4,6 +4,7 @@
  */
 
 import { assert } from '../../../world/assert.ts'
+import { caught } from '../../../world/caught.ts'
 import {
   type DirectoryEntry,
   type Disk,
@@ -154,11 +155,5 @@ export class ProcessDisk implements Disk {
 
 /** Returns the `DiskError` that `act` throws, or undefined if it succeeds. */
 function failureOf(act: () => unknown): DiskError | undefined {
-  try {
-    act()
-    return undefined
-  } catch (error) {
-    if (error instanceof DiskError) return error
-    throw error
-  }
+  return caught(DiskError, () => void act())
 }

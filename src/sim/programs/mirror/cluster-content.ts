@@ -5,6 +5,7 @@ import { partitionName } from '../../../client/topic-partition.ts'
 import { resultOf } from '../../../services/mirror/mirror-error.ts'
 import { readRange } from '../../../services/mirror/read-range.ts'
 import { type Checkpoint, decodeCheckpoint } from '../../../services/mirror/records.ts'
+import { getOrInsert } from '../../../world/maps.ts'
 import { type Entry, entryOf } from './invariants.ts'
 import { GROUP, TOPICS } from './plan.ts'
 import { SETTING } from './users.ts'
@@ -46,8 +47,7 @@ export class ClusterContent {
     )
     for (const { topic, partition, offset: end } of await resultOf(client.offsets(partitions, 'latest'))) {
       const name = partitionName({ topic, partition })
-      const log = this.logs.get(name) ?? []
-      this.logs.set(name, log)
+      const log = getOrInsert(this.logs, name, () => [])
       for await (const record of readRange(client, { topic, partition, start: this.#read.get(name) ?? 0, end })) {
         this.#read.set(name, record.offset + 1)
         if (isCheckpoints(topic)) this.checkpoints.push(decodeCheckpoint(record)!)

@@ -1,5 +1,6 @@
 /** A model of the registry, which checks the responses that users receive from any instance. */
 
+import { getOrInsert } from '../../../world/maps.ts'
 import { CheckFailed } from '../check-failed.ts'
 import { mayFollow, schemaWords, subjects } from './schemas.ts'
 import { SCHEMA_TOPIC } from './writers-are-fenced.ts'
@@ -48,8 +49,7 @@ export class RegistryModel {
   }
 
   onId(id: number, schema: string): void {
-    const known = this.#schemaOfId.get(id) ?? schema
-    this.#schemaOfId.set(id, known)
+    const known = getOrInsert(this.#schemaOfId, id, () => schema)
     if (known !== schema) {
       const meant = `${schemaWords(known)} in ${this.#firstSubjectOfId.get(id) ?? 'a look-up'}`
       const message = `id ${id} meant ${meant} and now means ${schemaWords(schema)}`

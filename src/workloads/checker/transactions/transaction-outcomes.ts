@@ -8,6 +8,7 @@
  *   - The outcome of every send is unknown if a late request may have torn the transaction (`../torn-transactions.ts`).
  */
 
+import { getOrInsert } from '../../../world/maps.ts'
 import type {
   CommittedPosition,
   Key,
@@ -59,8 +60,7 @@ function firstPolls(operations: readonly Operation[]): FirstPolls {
   for (const operation of operations) {
     if (operation.f !== 'poll' || operation.type !== 'ok') continue
     for (const { key, value } of operation.value) {
-      const ofKey = polls.get(key) ?? new Map<Value, number>()
-      polls.set(key, ofKey)
+      const ofKey = getOrInsert(polls, key, () => new Map())
       if (!ofKey.has(value)) ofKey.set(value, operation.index)
     }
   }

@@ -9,14 +9,14 @@ import { chooseCompression } from '../../choices/compression-choices.ts'
 import { type Draft, numbered } from '../../choices/operation-order.ts'
 import { rushOf } from '../../choices/rushes.ts'
 import { chooseTopics } from '../../choices/topic-choices.ts'
-import type { Choose, Workload } from '../../workload.ts'
+import type { Choose, WorkloadPlan } from '../../workload.ts'
 import { choosePlainSends, chooseProducer, chooseTails, chooseTransaction } from '../transaction-choices.ts'
 
 /** The most transfers in one transaction. */
 const TRANSFERS_MAX = 3
 
 /** Generates the topics and about `size` operations. */
-export function planBankTransfers(choose: Choose, size: number): ReturnType<Workload['generate']> {
+export function planBankTransfers(choose: Choose, size: number): WorkloadPlan {
   const topics = chooseTopics(choose, ['checking', 'savings'], 2)
   const spanMs = 4000 + choose('span', 0, 12_001)
   const drafts: Draft[] = [

@@ -9,7 +9,7 @@ import { chooseCompression } from '../../choices/compression-choices.ts'
 import { type Draft, numbered } from '../../choices/operation-order.ts'
 import { choosePartition, chooseTopics } from '../../choices/topic-choices.ts'
 import type { MemberProfile } from '../../history/operation.ts'
-import type { Choose, Workload } from '../../workload.ts'
+import type { Choose, WorkloadPlan } from '../../workload.ts'
 import { choosePlainSends, chooseProducer, chooseTails, chooseTransaction } from '../transaction-choices.ts'
 import { INPUT, OUTPUT } from './outputs.ts'
 
@@ -22,7 +22,7 @@ const LEAVES_ONE_IN = 10
 const STALLS_ONE_IN = 8
 
 /** Generates the topics and about `size` operations. */
-export function planConsumeTransformProduce(choose: Choose, size: number): ReturnType<Workload['generate']> {
+export function planConsumeTransformProduce(choose: Choose, size: number): WorkloadPlan {
   const topics = chooseTopics(choose, [INPUT, OUTPUT], 3)
   const inputs = topics.slice(0, 1)
   const spanMs = 5000 + choose('span', 0, 11_001)

@@ -8,7 +8,7 @@
 import { chooseCompression } from '../../choices/compression-choices.ts'
 import { type Draft, numbered } from '../../choices/operation-order.ts'
 import { chooseTopics } from '../../choices/topic-choices.ts'
-import type { Choose, Workload } from '../../workload.ts'
+import type { Choose, WorkloadPlan } from '../../workload.ts'
 import { chooseProducer, chooseTails, chooseTransaction } from '../transaction-choices.ts'
 
 /** The most records in one transaction. */
@@ -18,7 +18,7 @@ const RESTARTS_ONE_IN = 8
 const STRAYS_ONE_IN = 6
 
 /** Generates the topics and about `size` operations. */
-export function planProducerFencing(choose: Choose, size: number): ReturnType<Workload['generate']> {
+export function planProducerFencing(choose: Choose, size: number): WorkloadPlan {
   const topics = chooseTopics(choose, ['journal'], 3)
   const spanMs = 4000 + choose('span', 0, 12_001)
   const turnMs = 500 + choose('turn', 0, 2500)

@@ -7,6 +7,7 @@ import type { MetadataResponse } from '../../../protocol/messages/03-metadata.ts
 import type { Decoded, Encodable, Message } from '../../../protocol/schema.ts'
 import { promised } from '../../../world/promises.ts'
 import { drawBelow } from '../../../world/random.ts'
+import { sleep } from '../../../world/sleep.ts'
 import { Requester } from '../../actor/requester.ts'
 import type { ActorSession } from '../../workload.ts'
 
@@ -49,8 +50,7 @@ export class ClusterView {
   }
 
   pause(ms: number): Promise<void> {
-    const { promises, clock } = this.world
-    return promised(promises, (done) => void clock.setTimer(Math.ceil(ms * 1000), () => done(undefined, undefined)))
+    return sleep(this.world, ms)
   }
 
   /** Forgets the coordinators, and looks up the leaders. Returns whether that succeeded. */

@@ -6,7 +6,7 @@
  */
 
 import { type Draft, numbered } from '../../choices/operation-order.ts'
-import type { Choose, PlannedTransaction, Workload } from '../../workload.ts'
+import type { Choose, PlannedTransaction, WorkloadPlan } from '../../workload.ts'
 import { behaviours } from './behaviours.ts'
 
 const TOPIC = 'ledger'
@@ -32,7 +32,7 @@ const ends = ['commit', 'commit', 'commit', 'commit', 'commit', 'abort', 'abort'
 const pausesMs = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 10, 10, 10, 50, 50, 150, 700] as const
 
 /** Generates the topic and over twice `size` operations, which are cheap. A plan favours some kinds of operation, and has all the others. */
-export function planTransactionProtocol(choose: Choose, size: number): ReturnType<Workload['generate']> {
+export function planTransactionProtocol(choose: Choose, size: number): WorkloadPlan {
   const pick = <T>(purpose: string, ordinal: number, items: readonly T[]): T =>
     items[choose(purpose, ordinal, items.length)]!
   const partitions = pick('partitions', 0, [2, 3, 4])

@@ -3,6 +3,7 @@
 import type { TopicPartition } from '../../../client/topic-partition.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { encodeBatch } from '../../../protocol/record-batch-encode.ts'
+import { getOrInsert } from '../../../world/maps.ts'
 import { encodeKey, recordValue } from '../../actor/record-content.ts'
 import { rowChangeOf } from '../../cleanup/row-changes.ts'
 import type { PlannedTransaction } from '../../workload.ts'
@@ -93,10 +94,9 @@ export class RawProducer {
     const baseSequence = (this.#sequences.get(sequenceKey(sender, target)) ?? 0) + ahead
     const key = `${sequenceKey(sender, target)}/${baseSequence}`
     const records = [{ timestamp: clock.wallMs(), ...this.#content(sender, baseSequence) }]
-    const batch =
-      this.#batches.get(key) ??
-      encodeBatch({ ...sender, baseOffset: 0, baseSequence, isTransactional: true, records }, codecs.crc32c)
-    this.#batches.set(key, batch)
+    const batch = getOrInsert(this.#batches, key, () =>
+      encodeBatch({ ...sender, baseOffset: 0, baseSequence, isTransactional: true, records }, codecs.crc32c),
+    )
     return produce(this.cluster, sender, target, batch)
   }
 

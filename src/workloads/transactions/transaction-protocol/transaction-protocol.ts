@@ -5,6 +5,7 @@
  * invariants of transactions know that order.
  */
 
+import { getOrInsert } from '../../../world/maps.ts'
 import { Actor } from '../../actor/actor.ts'
 import type { ActorSession, PlannedOperation, Workload } from '../../workload.ts'
 import { transactionalWorkload } from '../transactional-actor.ts'
@@ -35,8 +36,8 @@ async function act(session: ActorSession, operations: readonly PlannedOperation[
     await actor.until(atMs)
     const lateMs = (session.world.clock.monotonicUs() - session.startUs) / 1000 - atMs
     if (transaction === undefined || lateMs > OVERDUE_MS) continue
-    const producer = producers.get(transaction.transactionalId) ?? new RawProducer(cluster, transaction.transactionalId)
-    producers.set(transaction.transactionalId, producer)
+    const { transactionalId } = transaction
+    const producer = getOrInsert(producers, transactionalId, () => new RawProducer(cluster, transactionalId))
     if (!producer.isReady) await producer.init(transaction, false)
     if (!producer.isReady) continue
     const partitions = session.topics.find(({ name }) => name === topic)?.partitions ?? 1

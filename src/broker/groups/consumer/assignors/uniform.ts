@@ -147,9 +147,7 @@ function moveOne(topicId: Uuid, readers: readonly Share[]): boolean {
 }
 
 function give(share: Share, topicId: Uuid, partition: number): void {
-  const partitions = share.partitions.get(topicId)
-  if (partitions === undefined) share.partitions.set(topicId, new Set([partition]))
-  else partitions.add(partition)
+  getOrInsert(share.partitions, topicId, () => new Set()).add(partition)
   share.size++
 }
 

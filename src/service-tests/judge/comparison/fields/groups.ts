@@ -1,6 +1,5 @@
 /** Groups the items of a place by what is compared of them. */
 
-import { getOrInsert } from '../../../../world/maps.ts'
 import type { InputNames } from '../../outcome/input-names.ts'
 import { type Item, isIdField, OWNER } from '../../outcome/outcome.ts'
 import { type Fields, serialView } from './views.ts'
@@ -22,7 +21,7 @@ export function groupsOf(items: readonly Item[], fields: Fields, names: InputNam
     return view !== undefined && view !== serialView && view.kind !== 'presence' && view.kind !== 'winner'
   }
   for (const item of items) {
-    const group = getOrInsert(groups, keyOf(item, fields), () => {
+    const group = groups.getOrInsertComputed(keyOf(item, fields), () => {
       return { item, items: [], count: 0, inputs: mentionsIn(item, names, isRead) }
     })
     group.count = group.items.push(item)

@@ -3,7 +3,6 @@
  * that have it, because a large record has thousands of fields that no other item has.
  */
 
-import { getOrInsert } from '../../../../world/maps.ts'
 import type { Item } from '../../outcome/outcome.ts'
 
 /** The value of a field in the item at this position of this run. */
@@ -33,8 +32,11 @@ export class ItemClasses {
     const splits = new Map<Counts, { readonly rest: Counts; readonly parts: Map<string, Counts> }>()
     const targets = occurrences.map(({ run, at, value }) => {
       const whole = this.#classes[run]![at]!
-      const { rest, parts } = getOrInsert(splits, whole, () => ({ rest: [...whole], parts: new Map<string, Counts>() }))
-      const part = getOrInsert(parts, viewOf(value), () => whole.map(() => 0))
+      const { rest, parts } = splits.getOrInsertComputed(whole, () => ({
+        rest: [...whole],
+        parts: new Map<string, Counts>(),
+      }))
+      const part = parts.getOrInsertComputed(viewOf(value), () => whole.map(() => 0))
       rest[run]!--
       part[run]!++
       return part

@@ -3,7 +3,6 @@
  * fields before it. If that leaves out more than times and generated ids, the field is loose, and the caller must account for it.
  */
 
-import { getOrInsert } from '../../../../world/maps.ts'
 import type { InputNames } from '../../outcome/input-names.ts'
 import { type Item, isIdField, type Place } from '../../outcome/outcome.ts'
 import { type InputTimes, timesIn } from '../../outcome/times.ts'
@@ -83,7 +82,7 @@ function fieldsInOrder({ runs, names }: MaskOptions): readonly (readonly [string
   const fields = new Map<string, Occurrence[]>()
   for (const [run, items] of runs.entries()) {
     for (const [at, item] of items.entries())
-      for (const [field, value] of item) getOrInsert(fields, field, () => []).push({ run, at, value })
+      for (const [field, value] of item) fields.getOrInsert(field, []).push({ run, at, value })
   }
   const ranked = [...fields].map(([field, occurrences]) => {
     const values = [...new Set(occurrences.map(({ value }) => value))]

@@ -3,7 +3,6 @@
  * are judged here afterwards: each may differ only as far as the clock explains.
  */
 
-import { getOrInsert } from '../../../../world/maps.ts'
 import type { Item } from '../../outcome/outcome.ts'
 import { type InputTimes, type Span, timesIn } from '../../outcome/times.ts'
 import type { Group } from '../fields/groups.ts'
@@ -55,8 +54,8 @@ export class UsualTimes {
           // The digits of a random id can look like a time.
           const times = fields.get(field)?.kind === 'value' ? timesIn(value) : []
           for (const [at, { ms }] of times.entries()) {
-            const ofGroup = getOrInsert(this.#slots, key, () => new Map<string, Slot[]>())
-            const slots = getOrInsert(ofGroup, field, () => [])
+            const ofGroup = this.#slots.getOrInsertComputed(key, () => new Map<string, Slot[]>())
+            const slots = ofGroup.getOrInsert(field, [])
             slots[at] ??= newSlot()
             slots[at].values.set(ms, value)
             slots[at].runs[run]!.add(ms)

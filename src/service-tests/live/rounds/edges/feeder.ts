@@ -7,7 +7,6 @@ import { ClusterError } from '../../../../cluster/cluster-error.ts'
 import { OWN_CLIENT_ID } from '../../../../cluster/requests/client-requests.ts'
 import { GARBAGE } from '../../../../record-files/sample-lines.ts'
 import { Registration } from '../../../../record-files/schemas/registration.ts'
-import { getOrInsert } from '../../../../world/maps.ts'
 import type { Input, Ledger } from '../ledger.ts'
 import type { Program } from '../program.ts'
 import { notTested, type Route, type Sample, type SampleRecord, type ServiceTest } from '../service-test.ts'
@@ -110,7 +109,8 @@ export class Feeder {
     const pass = this.#passes++
     const entities = new Map<number, number>()
     const renamed = new Map<number, number>()
-    const numberOf = (taken: Map<number, number>, index: number) => getOrInsert(taken, index, () => ledger.takeNumber())
+    const numberOf = (taken: Map<number, number>, index: number) =>
+      taken.getOrInsertComputed(index, () => ledger.takeNumber())
     for (const { hasEntity, entityIndex = 0 } of this.#lines) if (hasEntity) numberOf(entities, entityIndex)
     const lastEvents = new Map<number, Prepared>()
     return this.#lines.map(({ to, recordFor, hasEntity, entityIndex = 0, ids: indexes }, line) => {

@@ -1,7 +1,6 @@
 /** The rows that the test has written. A row belongs to the inputs that it names, or else to those of a row that it refers to. */
 
 import { UUID } from '../../../../record-files/ids/id-forms.ts'
-import { getOrInsert } from '../../../../world/maps.ts'
 import { type Item, itemOf, parsedOrText } from '../../../judge/outcome/outcome.ts'
 import { withoutTimes } from '../../../judge/outcome/times.ts'
 import type { Effect } from '../../../judge/passes/pass.ts'
@@ -68,7 +67,7 @@ export class Rows {
     for (const counts of this.#counts.values()) counts.now = 0
     for (const { place, inputs } of this.effects) {
       for (const { number } of inputs) {
-        const counts = getOrInsert(this.#counts, `${number} ${place.name}`, () => ({ now: 0, most: 0 }))
+        const counts = this.#counts.getOrInsertComputed(`${number} ${place.name}`, () => ({ now: 0, most: 0 }))
         counts.most = Math.max(counts.most, ++counts.now)
         this.ofInputs.add(place.name)
       }

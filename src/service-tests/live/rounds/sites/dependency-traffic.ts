@@ -1,7 +1,6 @@
 /** What one relay has seen on all its connections: the HTTP requests, the replies of the warm-up, and what cannot be compared. */
 
 import { secrets } from '../../../../real/secrets/secrets.ts'
-import { getOrInsert } from '../../../../world/maps.ts'
 import type { Unjudged } from '../../../judge/comparison/unjudged.ts'
 import type { Place } from '../../../judge/outcome/outcome.ts'
 import { ReceivedRequests } from '../../../judge/outcome/received-requests.ts'
@@ -143,7 +142,7 @@ export class DependencyTraffic {
     const key = keyOf(name)
     if (phase === 'start' || phase === 'rounds' || this.#dependency.isRegistry) return undefined
     if (this.#tallies.size === NAMES_MAX && !this.#tallies.has(key)) return undefined
-    const tally = getOrInsert(this.#tallies, key, () => ({
+    const tally = this.#tallies.getOrInsertComputed(key, () => ({
       name,
       failures: new Map(),
       attempts: 0,

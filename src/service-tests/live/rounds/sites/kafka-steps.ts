@@ -8,7 +8,6 @@ import type { ProduceRequest } from '../../../../protocol/messages/00-produce.ts
 import { BATCH_FIELD } from '../../../../protocol/record-batch.ts'
 import { nativeMonotonicMs } from '../../../../real/native-timers.ts'
 import { failedWith } from '../../../../sim/faults/failed-request.ts'
-import { getOrInsert } from '../../../../world/maps.ts'
 import type { Sites, Step, Trap } from './sites.ts'
 
 /** A service sends these all the time. */
@@ -45,7 +44,7 @@ export class KafkaSteps {
     const api = request.api.name
     const sites = this.#sites
     if (sites.phase !== 'rounds' && (STEADY_APIS.test(api) || STARTING_APIS.test(api))) {
-      const errors = getOrInsert(this.errors, request.api, () => new Set())
+      const errors = this.errors.getOrInsert(request.api, new Set())
       for (const error of possibleErrors) if (fits(request, error)) errors.add(error)
     }
     for (const [failed, repeat] of this.#repeats) {

@@ -4,7 +4,6 @@
  */
 
 import type { ErrorName } from '../../../../protocol/errors.ts'
-import { getOrInsert } from '../../../../world/maps.ts'
 
 export interface Step {
   /** Such as `send to invoices`. */
@@ -151,7 +150,7 @@ export class Sites {
     if (this.phase === 'start' || isRepeat) return undefined
     if (this.#seen.size === SITES_MAX && !this.#seen.has(key)) this.isFull = true
     else {
-      const seen = getOrInsert(this.#seen, key, () => ({ step, count: 0, isBackground: false }))
+      const seen = this.#seen.getOrInsertComputed(key, () => ({ step, count: 0, isBackground: false }))
       seen.count++
       seen.isBackground ||= this.phase === 'idle'
     }

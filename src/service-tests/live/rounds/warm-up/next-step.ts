@@ -7,6 +7,7 @@ import { portablePath, readText } from '../../../../project/project-files.ts'
 import { descendantsOf } from '../../../../real/processes/descendants.ts'
 import { listeningPorts } from '../../../../real/processes/proc-files.ts'
 import { abridged } from '../../../../render/figures.ts'
+import { unlessThrown } from '../../../../world/caught.ts'
 import { isCertain as isCertainNeed, lacksData, type Need, nextNeed } from '../../../judge/needs/next-need.ts'
 import type { Symptoms } from '../../../judge/needs/symptoms.ts'
 import { placeInSources, readVariables } from '../../../programs/settings/read-variables.ts'
@@ -171,10 +172,5 @@ function assignedIn(command: readonly string[]): Readonly<Record<string, string>
 
 /** Only a file of services says that a folder is the service's own. Any other may be too large to read. */
 function inProject<T>({ settings: { name } }: Program, read: (name: string) => T): T | undefined {
-  try {
-    return name === undefined ? undefined : read(name)
-  } catch (error) {
-    if (error instanceof ProjectError) return undefined
-    throw error
-  }
+  return unlessThrown(ProjectError, () => (name === undefined ? undefined : read(name)))
 }

@@ -6,6 +6,7 @@
 import { readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { isFile, projectFiles, readText } from '../../../../project/project-files.ts'
+import { unlessFailed } from '../../../../world/caught.ts'
 import { isPackageFile, type Resolver } from '../resolver.ts'
 
 export interface ConstEnums {
@@ -110,9 +111,6 @@ function namesIn(text: string, pattern: RegExp): readonly string[] {
 /** The types of Node are large, and have no such enum. */
 function installedTypes(folder: string): readonly string[] {
   const above = dirname(folder) === folder ? [] : installedTypes(dirname(folder))
-  try {
-    return [...readdirSync(join(folder, 'node_modules/@types')).filter((name) => name !== 'node'), ...above]
-  } catch {
-    return above
-  }
+  const own = unlessFailed(() => readdirSync(join(folder, 'node_modules/@types'))) ?? []
+  return [...own.filter((name) => name !== 'node'), ...above]
 }

@@ -1,6 +1,5 @@
 /** What checks and handlers read. They run after every step, so answers are kept until the next write. */
 
-import { getOrInsert } from '../../../../world/maps.ts'
 import { ApplicationError } from '../../application-error.ts'
 import { NotReadable } from '../databases/engine.ts'
 import { allCollections, type Collection } from './catalog.ts'
@@ -42,7 +41,9 @@ export class View {
       cursor: {},
       $db: this.#databaseOf(collection, db),
     })
-    const answer = getOrInsert(this.#answers, encode(command).toString('latin1'), () => connection.readAll(command))
+    const answer = this.#answers.getOrInsertComputed(encode(command).toString('latin1'), () =>
+      connection.readAll(command),
+    )
     return answer.map((document) => toPlain(document))
   }
 

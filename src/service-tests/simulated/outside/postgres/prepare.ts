@@ -41,8 +41,7 @@ export async function prepare(
     )
   found ??= findTools()
   const tools = await found
-  const server = servers.get(place.name) ?? new Server(tools, servers.size)
-  servers.set(place.name, server)
+  const server = servers.getOrInsertComputed(place.name, () => new Server(tools, servers.size))
   empty ??= createEmpty(server)
   const { image: base, sql } = await empty
   const warnings = new Set<string>()

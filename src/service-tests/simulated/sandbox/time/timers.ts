@@ -65,8 +65,7 @@ export class Timeout {
     this.#timer?.cancel()
     this.#timer = this.#sandbox.clock.setTimer(this.#delayUs, () => this.#fire())
     if (this.#delayUs >= SLOW_US && !idleCallbacks.has(this.#callback)) {
-      const pending = slowTimers.get(this.#sandbox) ?? new Map<Timeout, SlowTimer>()
-      slowTimers.set(this.#sandbox, pending.set(this, { ms: this.#delayUs / 1000, repeats: this.#repeats }))
+      slowTimers.getOrInsert(this.#sandbox, new Map()).set(this, { ms: this.#delayUs / 1000, repeats: this.#repeats })
     }
     // Node keeps timers of one delay in a list, and appends an interval to it only after its callback.
     const interval = runningIntervals.get(this.#sandbox)
@@ -97,8 +96,7 @@ export class Timeout {
   }
 
   [Symbol.toPrimitive](): number {
-    const known = numbered.get(this.#sandbox) ?? { byNumber: new Map(), last: 0 }
-    numbered.set(this.#sandbox, known)
+    const known = numbered.getOrInsertComputed(this.#sandbox, () => ({ byNumber: new Map(), last: 0 }))
     this.#number ??= ++known.last
     if (this.#timer !== undefined) known.byNumber.set(this.#number, this)
     return this.#number

@@ -46,8 +46,7 @@ export const jsonSchemaFormat: SchemaFormat = {
 function checkAgainstMetaSchema(schema: string): void {
   const draft = draftOf(parseJson(schema))
   if (draft === 4) return
-  const validate = metaValidators.get(draft) ?? compileMetaSchema(draft)
-  metaValidators.set(draft, validate)
+  const validate = metaValidators.getOrInsertComputed(draft, () => compileMetaSchema(draft))
   if (!validate(JSON.parse(schema))) throw new SchemaError(describeErrors(validate.errors).slice(0, 10).join('; '))
 }
 

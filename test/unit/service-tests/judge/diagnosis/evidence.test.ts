@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { writersOf } from '../../../../../src/service-tests/judge/diagnosis/evidence.ts'
 import { StoppedConsumers } from '../../../../../src/service-tests/judge/diagnosis/stopped-consumers.ts'
-import { lastingDifferences } from '../../../../../src/service-tests/judge/findings/standstill.ts'
+import { lastingDifferences } from '../../../../../src/service-tests/judge/findings/lasting-differences.ts'
 import { BOTH, explained, stepsOf, UPDATE } from './explained.ts'
 
 test('the steps that prove a cause are shown, however many others there are', () => {

@@ -124,9 +124,7 @@ export function builtInFile(importedPath: string): ProtoFile | undefined {
   const path = importedPath.replace(/^confluent\/types\//, 'confluent/type/')
   if (!Object.hasOwn(declarations, path)) return undefined
   const name = path.split('/').slice(0, -1).join('.')
-  const file = parsed.get(path) ?? readSource(`syntax = "proto3"; package ${name}; ${declarations[path]}`)
-  parsed.set(path, file)
-  return file
+  return parsed.getOrInsertComputed(path, () => readSource(`syntax = "proto3"; package ${name}; ${declarations[path]}`))
 }
 
 function namesIn({ nestedArray }: protobuf.NamespaceBase): string {

@@ -89,7 +89,7 @@ function literalOf(type: string, value: unknown): string {
 
 function holderOf(type: string): protobuf.Type {
   const json = { edition: 'proto2', fields: { value: { id: 1, type } } }
-  const holder = holders.get(type) ?? protobuf.Root.fromJSON({ nested: { Literal: json } }).lookupType('Literal')
-  holders.set(type, holder)
-  return holder
+  return holders.getOrInsertComputed(type, () =>
+    protobuf.Root.fromJSON({ nested: { Literal: json } }).lookupType('Literal'),
+  )
 }

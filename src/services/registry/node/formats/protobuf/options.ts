@@ -76,8 +76,7 @@ function formatAssignments(assignments: readonly Assignment[]): string {
   for (const { path, value } of assignments) {
     const [first = '', ...rest] = path
     if (rest.length === 0) fields.push(`${first}: ${value}`)
-    else if (nested.has(first)) nested.get(first)?.push({ path: rest, value })
-    else nested.set(first, [{ path: rest, value }])
+    else nested.getOrInsert(first, []).push({ path: rest, value })
   }
   return [...fields, ...[...nested].map(([name, inner]) => `${name} { ${formatAssignments(inner)} }`)].join(' ')
 }

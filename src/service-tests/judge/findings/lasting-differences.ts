@@ -1,4 +1,4 @@
-/** A run that is stuck may also have damage that no restart would mend. An entry for the standstill alone must not accept that. */
+/** A run that is stuck may also have damage that no restart would mend. An entry for being stuck alone must not accept that. */
 
 import type { Difference } from '../comparison/difference.ts'
 import { type Evidence, marksIn, type TrailStep } from '../diagnosis/evidence.ts'
