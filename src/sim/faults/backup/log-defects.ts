@@ -196,7 +196,7 @@ function changeUnflushed(backup: LogBackup, at: number): number | undefined {
   const batches = batchesOf(backup.files.get(path)!)
   const last = batches.at(-1)!.slice()
   const { batchLength, lastOffsetDelta, recordCount, crc } = BATCH_FIELD
-  // A longer length of compressed records cannot be told from a file that is cut short, nor can zeros from a lost sector.
+  // A longer length of compressed records looks like a file that is cut short, and zeros look like a lost sector.
   const fields = [
     lastOffsetDelta,
     recordCount,
