@@ -54,7 +54,8 @@ function expiryOf({ ofTopic }: Setup['cluster']): string {
   return isDeleted ? `records may be deleted ${causes.join(' or ')}, read or not` : 'retention deletes no records'
 }
 
-function long(ms: number): string {
+/** A duration, in whole days from two on. */
+export function long(ms: number): string {
   return ms >= 2 * DAY_MS ? counted(Math.floor(ms / DAY_MS), 'day') : duration(ms)
 }
 

@@ -11,7 +11,7 @@ import { didYouMean, similar } from '../../world/nearest-name.ts'
 import { withCommandConfig } from '../command-config-option.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { bootstrapOption, jsonOption, withBootstrap } from '../option-spellings.ts'
-import { integerIn, keyValue, millisecondsIn, words } from '../option-values.ts'
+import { bytesIn, integerIn, keyValue, millisecondsIn, sizesIn, words } from '../option-values.ts'
 import type { WhatIfFlags } from './what-if.ts'
 
 const AFTER = `
@@ -28,10 +28,17 @@ export function addWhatIf(program: Command, done: (code: ExitCode) => void): voi
     .description('find the mildest incident that loses, repeats, reorders or stalls records with your settings')
   withCluster(command)
     .optionsGroup('The topic:')
-    .option('--topic <name>', 'the topic in the cluster of -b or --config')
+    .option('--topic <name>', 'a topic of -b or --config (default: all, ranked)')
     .option('--partitions <n>', 'the number of partitions (default: num.partitions)', count('partitions'))
     .option('--replicas <n>', 'the replication factor (default: default.replication.factor)', count('replicas'))
     .option('--topic-set <key=value>', 'a setting of the topic; may be repeated', keyValue)
+    .option('--rate <records>', 'its records in a second, for sums about retention and disks', rate)
+    .option('--record-size <bytes>', 'the size of a record as it is stored, such as 300 or 2k', recordSize)
+    .option(
+      '--disk-size <size>',
+      "the disk of a broker, such as 500G or 2Ti (default: as Strimzi's resources say)",
+      diskSize,
+    )
     .optionsGroup('The clients:')
     .addOption(
       new Option('--client <name>', 'whose defaults and names of settings apply (default: java)').choices(clientNames),
@@ -117,7 +124,7 @@ function withCluster(command: Command): Command {
       version,
     )
     .option('--set <key=value>', "a broker setting, by Kafka's name; may be repeated", keyValue)
-  withBootstrap(command, bootstrapOption('read the setup of --topic from this cluster, and change nothing there'))
+  withBootstrap(command, bootstrapOption('read the setup from this cluster, and change nothing there'))
   return withCommandConfig(command)
 }
 
@@ -129,6 +136,22 @@ function racksIn(text: string): readonly string[] {
 
 function kindsIn(text: string, earlier: readonly IncidentKind[] = []): readonly IncidentKind[] {
   return [...earlier, ...words(text).map((word) => among(incidentKinds, word, 'kinds'))]
+}
+
+function rate(text: string): number {
+  if (/^\d{1,9}(\.\d{1,6})?$/.test(text) && Number(text) > 0) return Number(text)
+  throw new InvalidArgumentError('It takes a number of records above 0, such as 2000 or 0.5.')
+}
+
+function recordSize(text: string): number {
+  const [bytes, ...others] = sizesIn(1, 2 ** 30)(text)
+  if (bytes !== undefined && others.length === 0) return bytes
+  throw new InvalidArgumentError('It takes one size, such as 300 or 2k.')
+}
+
+function diskSize(text: string): number {
+  if (bytesIn(text) >= 1e6) return bytesIn(text)
+  throw new InvalidArgumentError('It takes a size from 1M on, such as 500G or 2Ti; G is 1000³ bytes, and Gi 1024³.')
 }
 
 function version(text: string): string {

@@ -52,6 +52,8 @@ export interface Local {
   readonly files: readonly string[]
 }
 
+const NO_VERSION =
+  "Spring's configuration does not name the version of kafka-clients. Before 3.0.1 its defaults are less safe; then add --client-version."
 const SHAPE = [
   'brokers',
   'controllers',
@@ -87,8 +89,7 @@ export async function gatherCluster(flags: SourceFlags, { descriptions }: Local)
   const { bootstrap, topic, commandConfig } = flags
   if (bootstrap === undefined && commandConfig !== undefined)
     throw wrongUsage('--command-config is for a running cluster; add -b HOST:PORT')
-  if (bootstrap !== undefined && topic === undefined)
-    throw wrongUsage('the answers depend on the topic; name one of the cluster with --topic NAME')
+
   const running = bootstrap === undefined ? [] : [await describeRunningCluster({ ...flags, bootstrap }, topic)]
   try {
     return combined([...running, ...descriptions])
@@ -106,14 +107,15 @@ function clientsOf({ producer = [], consumer = [], profile, client = 'java', cli
     throw refusal(javaAt, `these are the settings of Java's client; omit --client ${client}`)
   if (clientVersion !== undefined && client !== 'java')
     throw wrongUsage(`--client-version is for Java's clients; omit it with --client ${client}`)
-  if (profile !== undefined && !all.some(({ hasProfiles }) => hasProfiles))
+  if (profile !== undefined && !all.some(({ isOfSpring }) => isOfSpring))
     throw wrongUsage("--profile is for Spring's configuration; give that with --producer or --consumer")
   const logged = all.find(({ version }) => version !== undefined)?.version
+  const lacksVersion = (clientVersion ?? logged) === undefined && ofProducer.some(({ isOfSpring }) => isOfSpring)
   const clients: Clients = {
     producer: merged(...ofProducer.map(({ settings }) => settings)),
     consumer: merged(...ofConsumer.map(({ settings }) => settings)),
     version: clientVersion === undefined ? logged : { value: clientVersion, at: '--client-version' },
-    caveats: all.flatMap(({ caveats }) => caveats),
+    caveats: [...all.flatMap(({ caveats }) => caveats), ...(lacksVersion ? [NO_VERSION] : [])],
     unknowns: all.flatMap(({ unknowns }) => unknowns),
   }
   return { clients, files: [...[...producer, ...consumer].filter(isPath), ...all.flatMap(({ files = [] }) => files)] }

@@ -12,6 +12,7 @@ import { CONFIG_RESOURCE, METADATA_TOPIC, OFFSETS_TOPIC, TRANSACTIONS_TOPIC } fr
 import { errorCode, errorName } from '../../protocol/errors.ts'
 import type { MetadataResponse } from '../../protocol/messages/03-metadata.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
+import { abridged } from '../../render/figures.ts'
 import { printable } from '../../render/printable.ts'
 import { ELR_FEATURE } from '../../sim/model/metadata/cluster-state.ts'
 import { brokerIn, type Configs, topicIn } from '../../what-if/described/configs.ts'
@@ -76,9 +77,11 @@ class ClusterReader {
     }
     for (const topic of metadata.topics) this.#noteIfHidden(topic)
     const listed = name === undefined ? (await this.#readMetadata(null)).topics : metadata.topics
-    const shown = listed.filter(
-      (topic) => isShown(topic) && (name === undefined || topic === chosen || INTERNAL.has(topic.name!)),
-    )
+    const shown = listed
+      .toSorted((a, b) => (a.name! < b.name! ? -1 : 1))
+      .filter((topic) => isShown(topic) && (name === undefined || topic === chosen || INTERNAL.has(topic.name!)))
+    const hidden = name === undefined ? listed.filter((topic) => !isShown(topic)).map((topic) => topic.name!) : []
+    if (hidden.length > 0) this.#unknowns.push(gap(`Not read: the topics ${abridged(hidden, 5)}, which have an error.`))
     const nodes = await this.#readNodes(shown, metadata)
     await this.#readFeatures()
     const topics: TopicDescription[] = []

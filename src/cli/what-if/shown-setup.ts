@@ -3,33 +3,70 @@
 import { columnsText } from '../../render/columns.ts'
 import { abridged } from '../../render/figures.ts'
 import { printable } from '../../render/printable.ts'
-import { gapsOf, notesOf } from '../../what-if/notes.ts'
+import { notesOf } from '../../what-if/notes.ts'
 import { partWords } from '../../what-if/options.ts'
+import { warningsOf, warningText } from '../../what-if/review/review.ts'
 import type { SettingUse } from '../../what-if/settings/given.ts'
 import { SIMULATED_VERSION } from '../../what-if/settings/versions.ts'
-import type { TopicSetup } from './topic-setup.ts'
+import type { Setup } from '../../what-if/setup.ts'
+import { type TopicSetup, warningsAbout } from './topic-setup.ts'
 
 type Row = readonly [part: string, name: string, value: string | number, origin: string]
 
 const RACKS_SHOWN = 12
+const HEADING = ['part', 'setting', 'value', 'from']
 
-export function setupText(read: TopicSetup): string {
-  const { setup, settings } = read
-  const isRead = ({ part, name }: SettingUse) => setup.given[part]?.[name] !== undefined
-  const rows = setup.uses.filter(isRead).map(({ part, name }): Row => {
-    const { value, at } = settings[part][name]!
-    return [partWords[part], name, value.trim(), at]
+export function setupText(read: TopicSetup, traffic: readonly string[] = []): string {
+  const table = linesOf(HEADING, [...shapeRows(read), ...settingRows(read)])
+  return textOf([table, effectLines(read), otherNames([read]), notesOf(read.setup), traffic, warningsAbout(read)])
+}
+
+/** For several topics: what they share, and then a line for each. */
+export function topicsText(setups: readonly TopicSetup[]): string {
+  const rows = setups.flatMap((read) => [...shapeRows(read), ...settingRows(read)].filter(([part]) => part !== 'topic'))
+  const ofTopics = setups.map((read) => {
+    const { shape, given, cluster } = read.setup
+    const own = settingRows(read).flatMap(([part, name, value]) => (part === 'topic' ? `${name}=${value}` : []))
+    const racks = given.replicasIn?.topic?.join(', ') ?? (shape.racks === null ? '' : 'spread')
+    const minInSync = Number(cluster.ofTopic('min.insync.replicas'))
+    return [read.topic!.name, shape.partitions, shape.replicas, minInSync, racks, read.topic!.at, own.join(' ')]
   })
-  const namesOf = (wanted: string) =>
-    [...new Set(setup.uses.flatMap((each) => (each.use === wanted && !isRead(each) ? each.name : [])))].join(', ')
-  const lists = [
-    ['Irrelevant to the answers', namesOf('irrelevant')],
-    ['Assumed to do no harm', namesOf('assumed')],
-  ].flatMap(([title, names]) => (names === '' ? [] : `${title}: ${names}.`))
-  const warnings = new Set([...read.caveats, ...setup.caveats, ...gapsOf(setup).map(({ reason }) => reason)])
-  const table = columnsText(['part', 'setting', 'value', 'from'], [...shapeRows(read), ...rows])
-  const paragraphs = [table.trimEnd().split('\n'), effectLines(read), lists, notesOf(setup), [...warnings]]
+  const warnings = warningsOf(setups.map((read) => ({ name: read.topic!.name, sentences: warningsAbout(read) })))
+  return textOf([
+    linesOf(HEADING, [...new Map(rows.map((row) => [row.join(), row])).values()]),
+    linesOf(['topic', 'partitions', 'replicas', 'min.insync.replicas', 'racks', 'from', 'own settings'], ofTopics),
+    effectLines(setups[0]!).slice(1),
+    otherNames(setups),
+    warnings.map((warning) => warningText(warning, setups.length)),
+  ])
+}
+
+function textOf(paragraphs: readonly (readonly string[])[]): string {
   return paragraphs.flatMap((lines) => (lines.length === 0 ? [] : lines.map(printable).join('\n'))).join('\n\n')
+}
+
+function linesOf(heading: readonly string[], rows: readonly (readonly (string | number)[])[]): readonly string[] {
+  return columnsText(heading, rows).trimEnd().split('\n')
+}
+
+function isRead({ given }: Setup, { part, name }: SettingUse): boolean {
+  return given[part]?.[name] !== undefined
+}
+
+function settingRows({ setup, settings }: TopicSetup): readonly Row[] {
+  return setup.uses
+    .filter((use) => isRead(setup, use))
+    .map(({ part, name }) => [partWords[part], name, settings[part][name]!.value.trim(), settings[part][name]!.at])
+}
+
+function otherNames(setups: readonly TopicSetup[]): readonly string[] {
+  const others = setups.flatMap(({ setup }) => setup.uses.filter((use) => !isRead(setup, use)))
+  return Object.entries({ irrelevant: 'Irrelevant to the answers', assumed: 'Assumed to do no harm' }).flatMap(
+    ([wanted, title]) => {
+      const names = new Set(others.flatMap(({ use, name }) => (use === wanted ? name : [])))
+      return names.size === 0 ? [] : `${title}: ${[...names].join(', ')}.`
+    },
+  )
 }
 
 function shapeRows({ topic, shape: origins, setup: { shape, cluster, given }, settings }: TopicSetup): readonly Row[] {

@@ -1,6 +1,6 @@
 /** The checked setup of one topic, with the origin of each value. */
 
-import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from '../../protocol/constants.ts'
+import { isInternalTopic } from '../../protocol/constants.ts'
 import { abridged } from '../../render/figures.ts'
 import { printable } from '../../render/printable.ts'
 import {
@@ -13,6 +13,7 @@ import {
 import type { SourcedShape } from '../../what-if/described/shape.ts'
 import { topicPartOf } from '../../what-if/described/topic-part.ts'
 import type { Gap } from '../../what-if/gap.ts'
+import { gapsOf } from '../../what-if/notes.ts'
 import { checkOptions, type Part, WhatIfError, type WhatIfSetup } from '../../what-if/options.ts'
 import { type Setup, setupOf } from '../../what-if/setup.ts'
 import { didYouMean, similar } from '../../world/nearest-name.ts'
@@ -38,9 +39,23 @@ export interface TopicSetup {
 const OPTION_OF = { settings: '--set', topicSettings: '--topic-set', producer: '--producer', consumer: '--consumer' }
 const NAMES_SHOWN = 10
 
-/** The topic of `--topic`, or else all that are not Kafka's own. @throws {CommandError} */
-export function chosenTopics({ topics }: ClusterDescription, name: string | undefined): readonly TopicDescription[] {
-  if (name === undefined) return topics.filter((each) => ![OFFSETS_TOPIC, TRANSACTIONS_TOPIC].includes(each.name))
+/** Those of `--topic` or of all topics. If none is known, the setup is that of a new topic. @throws {CommandError} */
+export function topicSetupsOf(cluster: ClusterDescription, local: Local, flags: SourceFlags): readonly TopicSetup[] {
+  const topics = chosenTopics(cluster, flags.topic)
+  if (topics.length === 0 && flags.bootstrap !== undefined)
+    throw wrongUsage('the cluster shows no topic to this user; allow it to describe them, or create one')
+  if (topics.length === 0) return [topicSetupOf(cluster, undefined, local, flags)]
+  return topics.map((topic) => topicSetupOf(cluster, topic, local, flags))
+}
+
+/** All that was assumed, not read or not modelled. */
+export function warningsAbout({ caveats, setup }: TopicSetup): readonly string[] {
+  return [...new Set([...caveats, ...setup.caveats, ...gapsOf(setup).map(({ reason }) => reason)])]
+}
+
+/** Kafka's own topics count only if they are named. */
+function chosenTopics({ topics }: ClusterDescription, name: string | undefined): readonly TopicDescription[] {
+  if (name === undefined) return topics.filter((each) => !isInternalTopic(each.name))
   const names = topics.map((each) => each.name)
   if (names.includes(name)) return topics.filter((each) => each.name === name)
   if (names.length === 0)
@@ -52,7 +67,7 @@ export function chosenTopics({ topics }: ClusterDescription, name: string | unde
 }
 
 /** @throws {CommandError} with the place of the setting that is at fault */
-export function topicSetupOf(
+function topicSetupOf(
   cluster: ClusterDescription,
   topic: TopicDescription | undefined,
   { typed, clients }: Local,
@@ -88,16 +103,23 @@ export function topicSetupOf(
       gaps: [...part.gaps, ...clients.unknowns],
     }
   } catch (error) {
-    throw asPlacedError(error, settings)
+    throw asPlacedError(error, settings, topic)
   }
 }
 
 /** Turns a `WhatIfError` into wrong usage that says where the setting is. */
-export function asPlacedError(error: unknown, settings: TopicSetup['settings'] | undefined): unknown {
+export function asPlacedError(
+  error: unknown,
+  settings: TopicSetup['settings'] | undefined,
+  topic?: TopicDescription,
+): unknown {
   if (!(error instanceof WhatIfError)) return error
   const { part = 'settings', name = '' } = error.setting ?? {}
   const given = settings?.[part][name]
-  if (given === undefined) return wrongUsage(printable(error.message))
+  if (given === undefined)
+    return wrongUsage(
+      printable(`${topic === undefined ? '' : `the topic ${topic.name} (${topic.at}): `}${error.message}`),
+    )
   if (isPlaceholder(given.value))
     return refusal(given.at, `${name} ${PLACEHOLDER}; give its value with ${OPTION_OF[part]} ${name}=VALUE`)
   const hint = literalHint(given.value)

@@ -30,6 +30,7 @@ const RESULT_FIELDS = {
   service: ['verdict', 'headline', 'rounds', 'provenance'],
   properties: ['verdict', 'headline', 'selection', 'guarantees', 'properties'],
   whatIf: ['samsaVersion', 'setup', 'answers', 'tried'],
+  review: ['samsaVersion', 'outcome', 'groups', 'warnings'],
   verification: ['samsaVersion', 'command', 'verdict', 'totals'],
   benchmark: ['command', 'wasInterrupted', 'machine', 'failures'],
 }

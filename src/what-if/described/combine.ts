@@ -68,10 +68,11 @@ function topicOf(earlier: TopicDescription | undefined, later: TopicDescription)
   const keepsPlacement = (later.replicas?.value ?? earlier?.replicas?.value) === earlier?.replicas?.value
   return {
     name: later.name,
-    at: earlier?.at ?? later.at,
+    at: later.isResource ? later.at : (earlier?.at ?? later.at),
     partitions: later.partitions ?? earlier?.partitions,
     replicas: later.replicas ?? earlier?.replicas,
     hasOnlySettings: later.hasOnlySettings === true && (earlier === undefined || earlier.hasOnlySettings === true),
+    isResource: later.isResource ?? earlier?.isResource,
     assignment: later.assignment ?? (keepsPlacement ? earlier?.assignment : undefined),
     settings: merged(earlier?.settings, later.settings),
     inherited: merged(earlier?.inherited, later.inherited),

@@ -60,6 +60,8 @@ export interface TopicDescription extends Partial<Remarks> {
   readonly replicas?: Sourced<number> | undefined
   /** Whether only its settings are known. It exists, so the brokers' defaults do not tell its replicas. */
   readonly hasOnlySettings?: boolean | undefined
+  /** Whether an operator keeps it as its resource says. */
+  readonly isResource?: boolean | undefined
   /** The ids of the brokers of each partition. */
   readonly assignment?: readonly (readonly number[])[] | undefined
   readonly settings: Settings

@@ -43,7 +43,7 @@ const NAMES_SHOWN = 5
 export function topicPartOf(cluster: ClusterDescription, topic: TopicDescription | undefined, typed: Typed): TopicPart {
   if (topic?.hasOnlySettings && typed.shape.replicas === undefined)
     throw new WhatIfError(
-      `${topic.at}: only the settings of ${topic.name} are known; add the output of kafka-topics --describe with --config, or give --replicas`,
+      `only its settings are known; add the output of kafka-topics --describe with --config, or give --replicas`,
     )
   const shape = shapeOf(cluster, topic, typed)
   const ofNodes = nodeSettingsOf(cluster, {

@@ -41,13 +41,14 @@ const lists: Omit<ClientModel, 'producer' | 'consumer'> = {
     connections: anyOf(
       'bootstrap.servers|client.dns.lookup|group.id|(ssl|sasl|security)(.*)?',
       'bootstrap.resolve.timeout.ms|metadata.(cluster.check.enable|recovery.strategy)',
+      'confluent.(proxy.protocol.*|lkc.id|client.switchover.disable)',
     ),
     plugins: anyOf('metric.reporters|config.providers(.*)?'),
     load: anyOf(
       'batch.size|linger.ms|(send|receive).buffer.bytes|fetch.(min.bytes|max.bytes|max.wait.ms)|max.partition.fetch.bytes',
     ),
     encoding: anyOf(
-      '(key|value).(de)?serializer(.*)?|compression.type|(schema.registry|basic.auth).*|spring.(json|deserializer).*',
+      '(key|value).(de)?serializer(.*)?|compression.type|(schema.registry|basic.auth|apicurio.registry).*|spring.(json|deserializer).*',
       'specific.avro.reader|auto.register.schemas|use.latest.version',
     ),
   },

@@ -20,8 +20,7 @@ export interface ClientFile extends Remarks {
   readonly version?: Sourced | undefined
   /** Other files that were read with it. */
   readonly files?: readonly string[]
-  /** Whether `--profile` was needed or used for it. */
-  readonly hasProfiles?: boolean
+  readonly isOfSpring?: boolean
 }
 
 /** A whole block of any version has these, among them its first and its last setting. */

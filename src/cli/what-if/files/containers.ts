@@ -113,15 +113,12 @@ function imageOf({ image = '' }: ComposeService): Image | undefined {
 function isNode(service: ComposeService): boolean {
   const command = service.command.join(' ')
   const isKafka = imageOf(service) !== undefined || (service.server === 'kafka' && service.image !== undefined)
+  // A container for tools often has a made-up id.
+  const isConfigured = hasNodeVariables(Object.keys(service.env).filter((name) => /ADVERTISED|ROLES/.test(name)))
   if (/kafka-server-start|redpanda.*start/s.test(command)) return true
-  if (imageOf(service) === undefined)
-    return isKafka
-      ? !/kafka-\w+|sleep|tail/.test(command)
-      : hasNodeVariables(Object.keys(service.env).filter((name) => /ADVERTISED|ROLES/.test(name)))
+  if (imageOf(service) === undefined) return isKafka ? !/kafka-\w+|sleep|tail/.test(command) : isConfigured
   return (
-    command === '' ||
-    OWN_START.test(command) ||
-    ('KAFKA_ADVERTISED_LISTENERS' in service.env && !/kafka-(topics|configs|acls|console)/.test(command))
+    command === '' || OWN_START.test(command) || (isConfigured && !/kafka-(topics|configs|acls|console)/.test(command))
   )
 }
 

@@ -20,7 +20,7 @@ export function isYaml(path: string, text: string): boolean {
 
 /** Whether its first statement sets a variable. */
 export function isEnvFile(text: string): boolean {
-  return /^(export +)?[A-Z][A-Z\d_]*\s*[=:]/.test(text.replace(/^\s*#.*/gm, '').trimStart())
+  return /^(export +)?[A-Z][A-Z\d_]*[ \t]*([=:\r\n]|$)/.test(text.replace(/^\s*#.*/gm, '').trimStart())
 }
 
 /** The line is not quoted, because it may be the rest of a password. @throws {CommandError} */

@@ -69,7 +69,10 @@ function resourcesOfText(text: string, placeOf: (line: number) => string): reado
   const marked = problem === undefined ? templateLineOf(lines) : lines.findIndex((line) => TEMPLATE.test(line))
   if (marked >= 0) throw refusal(placeOf(marked + 1), `this is a template; ${RENDER}`)
   if (problem !== undefined)
-    throw refusal(placeOf(Number(/\d+/.exec(problem) ?? 1)), 'this is not valid YAML; check its indentation and quotes')
+    throw refusal(
+      placeOf(Number(/\d+/.exec(problem) ?? 1)),
+      'this is not valid YAML; check its quotes, and indent with plain spaces',
+    )
   if (repeatedLine !== undefined)
     throw refusal(placeOf(repeatedLine), 'this key is there twice; remove one, or put --- between two resources')
   return contents.flatMap((content, document) => {

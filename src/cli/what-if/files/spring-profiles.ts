@@ -61,13 +61,14 @@ export class SpringConfiguration {
       this.#add(path, parseConfig(text, path, format), { conditions: [], profile: undefined })
       return
     }
-    const rank = (file: string) => ['.yaml', '.yml', '.properties'].indexOf(extname(file))
+    const rank = (file: string) =>
+      basename(file).startsWith('bootstrap') ? -1 : ['.yaml', '.yml', '.properties'].indexOf(extname(file))
     const near = [dirname(path), join(dirname(path), 'config')].flatMap((folder) =>
       filesIn(folder).toSorted((a, b) => rank(a) - rank(b)),
     )
     for (const file of near) {
       const [, own, profile] = USUAL_NAME.exec(basename(file)) ?? []
-      if (own === stem || own === 'application') this.#add(file, readConfigFile(file), { conditions: [], profile })
+      if (own !== undefined) this.#add(file, readConfigFile(file), { conditions: [], profile })
     }
   }
 
@@ -123,7 +124,7 @@ export class SpringConfiguration {
 
   #add(file: string, { documents, problem, repeatedLine }: ConfigFile, outer: Omit<Document, 'keys'>): void {
     if (problem !== undefined)
-      throw refusal(file, `${problem}; correct it, or render the file first if it is a template`)
+      throw refusal(file, `${problem}; check its quotes, indent with plain spaces, and render a template first`)
     if (repeatedLine !== undefined)
       throw refusal(lineOf(file, repeatedLine), 'this key is there twice, which Spring refuses; remove one')
     if (this.files.push(file) > FILES_MAX)

@@ -50,6 +50,7 @@ const KEYS: Readonly<Record<ClientRole, Readonly<Record<string, readonly [settin
     maxpollinterval: ['max.poll.interval.ms', milliseconds],
   },
 }
+const OF_PRODUCER = /^(partitioner\.|max\.(request\.size|block\.ms)|buffer\.memory)/
 const GIVE_LOG = 'give the log in which the client prints its "Config values" at its start'
 const NAMES_SHOWN = 5
 
@@ -61,8 +62,8 @@ export function springClient(role: ClientRole, file: SpringFile, wanted: readonl
   const unknown = wanted?.find((profile) => profile !== 'default' && !profiles.includes(profile))
   if (unknown !== undefined) throw refusal(file.path, `there is no profile ${unknown}; give one of ${listed}`)
   const isStated = chosen !== undefined && !isPlaceholder(chosen.value)
-  const active =
-    wanted ?? (named === undefined ? undefined : [named]) ?? (isStated ? chosen.value.split(/\s*,\s*/) : undefined)
+  const stated = isStated ? chosen.value.split(/\s*,\s*/) : undefined
+  const active = wanted ?? (named === undefined || stated?.includes(named) ? stated : [named])
   const readWith = (some: readonly string[]) => clientOf(role, configuration.keysWith(some), file.path)
   const all = [[], ...profiles.map((profile) => [profile])].map(readWith)
   const client = active === undefined ? (all.find(({ hasKafka }) => hasKafka) ?? all[0]!) : readWith(active)
@@ -75,7 +76,7 @@ export function springClient(role: ClientRole, file: SpringFile, wanted: readonl
   if (client.refusal !== undefined) throw client.refusal
   const choice = `The profile ${active?.join()} is used, as ${chosen?.at} says. Others differ in ${names} of the ${role}; --profile chooses one.`
   const caveats = [...(wanted === undefined && named === undefined && names !== '' ? [choice] : []), ...client.caveats]
-  return { settings: client.settings, unknowns: client.unknowns, caveats, javaAt: file.path, files, hasProfiles: true }
+  return { settings: client.settings, unknowns: client.unknowns, caveats, javaAt: file.path, files, isOfSpring: true }
 }
 
 function clientOf(role: ClientRole, { keys, unread }: ReturnType<SpringConfiguration['keysWith']>, path: string) {
@@ -97,17 +98,11 @@ function clientOf(role: ClientRole, { keys, unread }: ReturnType<SpringConfigura
       const setting = key.name.replace(/^.*?\.properties\.?/i, '').replace(/[[\]"']/g, '')
       return name.startsWith(`${prefix}.properties.`) && SETTING_NAME.test(setting) ? [read(key, setting, same)] : []
     })
-  const other = role === 'producer' ? 'consumer' : 'producer'
-  const isForOther = (name: string) =>
-    !isModelled(role, name) &&
-    (isModelled(other, name) ||
-      (/^partitioner\./.test(name) === (role === 'consumer') &&
-        /^(partitioner\.|max\.(request\.size|block\.ms)|buffer\.memory)/.test(name)))
   const own = Object.entries(KEYS[role]).flatMap(([name, [setting, convert]]) => {
     const key = keys.get(`spring.kafka.${role}.${name}`)
     return key === undefined || filledIn(key.value, keys) === '' ? [] : [read(key, setting, convert)]
   })
-  const common = mapAt('spring.kafka').filter(([name]) => !isForOther(name))
+  const common = mapAt('spring.kafka').filter(([name]) => !isOnlyForOther(role, name))
   const ofSpring = (value: string) => ({ value, at: `Spring's default (${path})` })
   const settings = merged(
     // The listener's container commits itself, unless the client is asked to.
@@ -133,6 +128,12 @@ function clientOf(role: ClientRole, { keys, unread }: ReturnType<SpringConfigura
     caveats: [...caveats, ...listener.caveats],
     unknowns: [...strayKeys(role, keys, used), ...listener.unknowns, ...imports],
   }
+}
+
+/** The common properties go to both clients, and each ignores the other's. */
+function isOnlyForOther(role: ClientRole, name: string): boolean {
+  if (isModelled(role, name)) return false
+  return role === 'producer' ? isModelled('consumer', name) : isModelled('producer', name) || OF_PRODUCER.test(name)
 }
 
 function refusalOf(role: ClientRole, keys: Keys, hasKafka: boolean, path: string) {

@@ -45,7 +45,7 @@ export function nodesOf(
   if (missing !== undefined)
     throw refusal(
       kafka.at(),
-      `no node pool of this cluster has a ${missing}; add the others with --config, or give their folder`,
+      `no node pool of this cluster has a ${missing}; add the others with --config, and check their label strimzi.io/cluster`,
     )
   const isPlaced = nodes.every(({ roles, rack }) => rack !== undefined || !roles.includes('broker'))
   return { ...none, nodes: isPlaced ? nodes : nodes.map((node) => ({ ...node, rack: undefined })) }

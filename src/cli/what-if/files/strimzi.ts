@@ -183,6 +183,7 @@ function topicOf(topic: Resource): TopicDescription {
   return {
     name: topicNameOf(topic),
     at: topic.at(),
+    isResource: isManaged,
     partitions: countAt(topic, 'spec.partitions', [1, optionsMax.partitions]),
     replicas: countAt(topic, 'spec.replicas', [1, optionsMax.brokers]),
     settings: settingsAt(topic, 'spec.config'),

@@ -86,5 +86,13 @@ export const inputs = [
     '--consumer',
     '--kafka-home',
   ],
-  ...['doctor --dir', 'info --dir', 'grade <file|folder>', 'merge <files>', 'what-if --profile'],
+  ...[
+    'doctor --dir',
+    'info --dir',
+    'grade <file|folder>',
+    'merge <files>',
+    'what-if --profile',
+    'what-if --policy',
+    'what-if --baseline',
+  ],
 ]

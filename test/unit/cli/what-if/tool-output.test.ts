@@ -72,7 +72,10 @@ test.for<[string, RegExp]>([
   [ORDERS.replace(/^.*\n/, ''), /line 1: this line is cut, wrapped, or lacks its heading/],
   [ORDERS.replace('min.insync', 'min.in\nsync'), /line 2: this line is neither a topic nor a partition/],
   [ORDERS + ORDERS, /line 4: the topic orders is also in/],
-  [`Dynamic configs for topic orders are:\n${entry('retention.ms', '-1')}`, /only the settings of orders are known/],
+  [
+    `Dynamic configs for topic orders are:\n${entry('retention.ms', '-1')}`,
+    /the topic orders .* only its settings are known/,
+  ],
 ])('an output that is not whole is refused (%#)', async ([text, message]) => {
   await expect(read(text)).rejects.toThrow(message)
 })
