@@ -76,7 +76,10 @@ export function setupOf(options: WhatIfSetup): Setup {
       factor > shape.brokers
         ? `Kafka cannot create that topic on ${counted(shape.brokers, 'broker')}`
         : 'so many replicas cannot be simulated'
-    throw settings.refusal(name, `${name} is ${factor}, and ${why}; set it to ${most}`)
+    throw settings.refusal(
+      name,
+      `${name} is ${factor}, and ${why}; ${factor > shape.brokers ? 'give the number of all brokers, or ' : ''}set it to ${most}`,
+    )
   }
   const { replicasIn } = options
   const offsets = replicasIn?.offsets?.length ?? factorOf('offsets.topic.replication.factor')

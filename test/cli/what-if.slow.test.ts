@@ -134,6 +134,13 @@ describe('a policy for the outage of a zone', { timeout: 600_000 }, () => {
     expect(await gate()).toMatchObject({ code: 0, stdout: expect.stringContaining(`holds: ${RULE}`) })
   })
 
+  test('is not replaced by a second one', async () => {
+    expect(await gate('--policy', 'policy.yaml')).toMatchObject({
+      code: 64,
+      stderr: expect.stringContaining('It takes one file'),
+    })
+  })
+
   test('is violated if two controllers share a zone, unless a saved result has that', async () => {
     const { code, stdout } = await gate('--controller-racks', 'a,a,b', '--json', 'known.json', '--junit', 'policy.xml')
     expect(stdout).toContain('writes stop if rack a (with 2 of the 3 controllers) loses its power')

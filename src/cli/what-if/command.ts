@@ -72,14 +72,11 @@ export function addWhatIf(program: Command, done: (code: ExitCode) => void): voi
       failOn,
     )
     .addOption(
-      new Option('--policy <file>', 'exit with 10 if a rule in this YAML file is violated').conflicts([
-        'failOn',
-        'kinds',
-        'without',
-        'incident',
-      ]),
+      new Option('--policy <file>', 'exit with 10 if a rule in this YAML file is violated')
+        .argParser(once)
+        .conflicts(['failOn', 'kinds', 'without', 'incident']),
     )
-    .option('--baseline <file>', 'with --policy: fail only on what is new against this result of --json')
+    .option('--baseline <file>', 'with --policy: fail only on what is new against this result of --json', once)
     .option('--kinds <kind,…>', 'try only incidents of these kinds, such as rack-outage,rolling-restart', kindsIn)
     .option('--without <kind,…>', 'try no incident of these kinds, such as partial-cut', kindsIn)
     .option('--incident <id>', 'try only this incident, such as kill:leader; the report lists the ids')
@@ -126,6 +123,12 @@ function withCluster(command: Command): Command {
     .option('--set <key=value>', "a broker setting, by Kafka's name; may be repeated", keyValue)
   withBootstrap(command, bootstrapOption('read the setup from this cluster, and change nothing there'))
   return withCommandConfig(command)
+}
+
+/** A gate that dropped the earlier file could pass what that one forbids. */
+function once(path: string, earlier: string | undefined): string {
+  if (earlier === undefined) return path
+  throw new InvalidArgumentError('It takes one file; put the contents of both into one.')
 }
 
 function racksIn(text: string): readonly string[] {

@@ -15,7 +15,7 @@ interface Typed {
   readonly settings: Settings
 }
 
-const USUAL_BROKERS = 3
+export const USUAL_BROKERS = 3
 
 export function shapeOf(cluster: ClusterDescription, topic: TopicDescription | undefined, typed: Typed): SourcedShape {
   const { nodes, hasAllNodes, version } = cluster
@@ -32,8 +32,18 @@ export function shapeOf(cluster: ClusterDescription, topic: TopicDescription | u
     ...(topic?.partitions && { partitions: topic.partitions }),
     ...(topic?.replicas && { replicas: topic.replicas }),
     ...(racksOf(cluster) > 1 && racksIn(cluster, topic, controllers, typed)),
+    ...separateRacksOf(controllers, typed.shape),
     ...typed.shape,
   }
+}
+
+/** Separate controllers keep their racks if an option gives those of the brokers. */
+function separateRacksOf(controllers: readonly NodeDescription[], typed: SourcedShape): SourcedShape {
+  const areKept =
+    (typed.controllers ?? typed.combined) === undefined && controllers.every(({ roles }) => !roles.includes('broker'))
+  const controllerRacks =
+    areKept && (typed.racks ?? typed.brokerRacks) !== undefined ? namedRacksOf(controllers) : undefined
+  return controllerRacks === undefined ? {} : { controllerRacks }
 }
 
 /** A placement holds only for the nodes and the replicas that the user's options leave as they are. */

@@ -14,6 +14,7 @@ import {
   type Unknown,
 } from './description.ts'
 import { nodeSettingsOf } from './node-settings.ts'
+import { gapsOfRacks } from './rack-gaps.ts'
 import { racksOf, type SourcedShape, shapeOf } from './shape.ts'
 
 /** What the user's options say. */
@@ -56,8 +57,13 @@ export function topicPartOf(cluster: ClusterDescription, topic: TopicDescription
   const settings = merged(withoutDescribed(ofNodes.settings, cluster), internal.settings, typed.settings)
   const unknowns = [...cluster.unknowns, ...(topic?.unknowns ?? [])]
   const open = unknowns.filter((each) => isOpen(each, cluster, { ...typed, shape, settings }))
-  const all = [...open, ...ofNodes.gaps, ...gapsOfNodes(cluster, typed)]
-  const gaps = [...new Map(all.map(({ reason, questions, level }) => [reason, { reason, questions, level }])).values()]
+  const all = [
+    ...open,
+    ...ofNodes.gaps,
+    ...gapsOfNodes(cluster, typed),
+    ...gapsOfRacks(cluster, topic, { shape, typed: typed.shape, settings }),
+  ]
+  const gaps = [...new Map(all.map(({ about: _, ...each }: Unknown) => [each.reason, each])).values()]
   const caveats = [...cluster.caveats, ...(topic?.caveats ?? []), ...ofNodes.caveats]
   return {
     shape,

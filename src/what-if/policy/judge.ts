@@ -1,7 +1,7 @@
 /** Holds the results of searches against a policy. A rule passes only if each of its incidents was tried and decided. */
 
 import type { Question } from '../../sim/plan/what-if.ts'
-import { isWithin } from '../levels.ts'
+import { mayHide } from '../gap.ts'
 import type { NamedIncident, Tried, WhatIfResult } from '../result.ts'
 import { counts, exemptionOf, type Policy, pauseMsMaxOf, questionsOf, type Rule, type Stop } from './policy.ts'
 
@@ -96,9 +96,7 @@ function doubtsOf(rule: Rule, { tried, gaps, setup }: NonNullable<Searched['resu
         ? 'No rack-outage was tried, because the racks are not known; give --racks or --broker-racks.'
         : `No ${kind} was tried, because this setup has none up to the level ${rule.upTo}.`,
     ),
-    ...gaps.flatMap(({ level, questions, reason }) =>
-      isWithin(level, rule.upTo) && questions.some(isAsked) ? reason : [],
-    ),
+    ...gaps.flatMap((gap) => (questionsOf(rule).some((question) => mayHide(gap, question, rule)) ? gap.reason : [])),
     ...own.flatMap(({ incident, undecided, stalls }) => {
       if (undecided?.questions.some(isAsked)) return `${incident}: ${undecided.reason}.`
       return stalls.some(isAsked) ? `${incident}: progress stalled for as long as the incident was tried.` : []

@@ -2,6 +2,7 @@
 
 import type { Case, SearchResult } from '../../search/result.ts'
 import { type Question, questions } from '../../sim/plan/what-if.ts'
+import { mayHide } from '../gap.ts'
 import { isWithin, type Level } from '../levels.ts'
 import type { WhatIfResult } from '../result.ts'
 import type { FindingPlaces } from './text.ts'
@@ -31,7 +32,7 @@ export function casesOf(result: WhatIfResult, failOn: FailOn, { replayCommand }:
         lines: [...storyLines(finding!), `Replay it: ${replayCommand(name)}`],
       }
     const reasons = [
-      ...result.gaps.flatMap((gap) => (isWithin(gap.level, limit) && gap.questions.includes(name) ? gap.reason : [])),
+      ...result.gaps.flatMap((gap) => (mayHide(gap, name, { ...result.scope, upTo: limit }) ? gap.reason : [])),
       ...result.tried.flatMap(({ level: at, incident, undecided }) =>
         isWithin(at, limit) && undecided?.questions.includes(name) ? `${incident}: ${undecided.reason}` : [],
       ),

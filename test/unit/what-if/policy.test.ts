@@ -46,7 +46,10 @@ const INCIDENTS = [
 ]
 
 function searched(topics: Searched['topics'], incidents = INCIDENTS): Searched {
-  const gaps = [{ reason: 'Not modelled: x.', questions: ['reordered'], level: 'one' }] as const
+  const gaps = [
+    { reason: 'Not modelled: x.', questions: ['reordered'], level: 'one' },
+    { reason: 'Not read: y.', questions: ['storedTwice'], level: 'one', kinds: ['pause'] },
+  ] as const
   return { topics, result: { tried: incidents, gaps, setup: { racks: null } as WhatIfResult['setup'] } }
 }
 
@@ -72,6 +75,8 @@ test.for([
   ['never: [skipped]', 'incomplete'],
   ['never: [skipped], without: [pause]', 'passed'],
   ['never: [reordered]', 'incomplete'],
+  ['never: [storedTwice]', 'incomplete'],
+  ['never: [storedTwice], without: [pause]', 'passed'],
   ['never: [reordered], upTo: routine', 'passed'],
   ['never: [lost], kinds: [kill, rack-outage]', 'incomplete'],
   ['never: [lost], kinds: [kill], upTo: routine', 'incomplete'],

@@ -12,6 +12,7 @@ import type { Resource } from './resources.ts'
 
 const NO_POOLS =
   'Not read: the node pools. Add the KafkaNodePool resources with --config, or give --brokers, --controllers and --combined.'
+const ZONE_LABEL = 'topology.kubernetes.io/zone'
 const TERMS = 'template.pod.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms'
 
 /** @throws {CommandError} */
@@ -36,8 +37,10 @@ export function nodesOf(
   const key = textAt(kafka, 'spec.kafka.rack.topologyKey')?.value
   const nodes = pools.flatMap((pool) => {
     checkFields(pool, 'spec', (name) => /^(config|role|replica)$|\./.test(name))
-    const rack = key === undefined ? undefined : zoneOf(pool, key)
-    return poolOf(pool, 'spec', rolesOf(pool)).map((node) => ({ ...node, rack }))
+    const roles = rolesOf(pool)
+    // A broker has a rack only if Kafka is told so. A controller fails with its zone in any case.
+    const rack = key === undefined && roles.includes('broker') ? undefined : zoneOf(pool, key ?? ZONE_LABEL)
+    return poolOf(pool, 'spec', roles).map((node) => ({ ...node, rack }))
   })
   const missing = (hasZooKeeper ? (['broker'] as const) : (['broker', 'controller'] as const)).find(
     (role) => !nodes.some(({ roles }) => roles.includes(role)),
@@ -48,7 +51,10 @@ export function nodesOf(
       `no node pool of this cluster has a ${missing}; add the others with --config, and check their label strimzi.io/cluster`,
     )
   const isPlaced = nodes.every(({ roles, rack }) => rack !== undefined || !roles.includes('broker'))
-  return { ...none, nodes: isPlaced ? nodes : nodes.map((node) => ({ ...node, rack: undefined })) }
+  return {
+    ...none,
+    nodes: nodes.map((node) => (isPlaced || !node.roles.includes('broker') ? node : { ...node, rack: undefined })),
+  }
 }
 
 function rolesOf(pool: Resource): readonly Role[] {

@@ -60,7 +60,10 @@ test('each setting comes from the role that reads it, and tools are no nodes', a
   expect(caveats).toContainEqual(
     expect.stringMatching(/^min.insync.replicas of the brokers .* the controllers decide it/),
   )
-  expect(open).toEqual(['Not modelled: b differs from a in log.flush.interval.messages.'])
+  expect(open).toEqual([
+    'Not modelled: b differs from a in log.flush.interval.messages.',
+    'Not read: the racks of the controllers. Give --controller-racks.',
+  ])
 })
 
 test('variables come from .env and env_file with their places, and no example stands in', async () => {

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path'
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { parseAllDocuments } from 'yaml'
 import { readSetup, written } from './read-setup.ts'
 
@@ -96,6 +96,35 @@ test.for<[string, string, object]>([
 ])('"%s" is a gap until an option says it', async ([reason, text, flags]) => {
   expect((await read(text)).open).toEqual([expect.stringContaining(reason)])
   expect((await read(text, flags)).open).toEqual([])
+})
+
+describe('the zones of a cluster are not assumed to be better than its files say', () => {
+  const ZONE = 'topology.kubernetes.io/zone'
+  const aware = kafka(`  rack: { topologyKey: ${ZONE} }`)
+  const boundTo = (zone: string) => {
+    const terms = { nodeSelectorTerms: [{ matchExpressions: [{ key: ZONE, operator: 'In', values: [zone] }] }] }
+    const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } }
+    return `${DISK}\ntemplate: ${JSON.stringify({ pod: { affinity } })}`
+  }
+  const brokersIn = (...zones: string[]) => zones.map((zone) => pool(zone, 2, 'broker', boundTo(zone)))
+
+  test.for([{ racks: 3 }, { brokerRacks: ['a', 'b', 'c'] }])(
+    'controllers stay in their zone with %j',
+    async (flags) => {
+      const pools = [pool('brokers', 3, 'broker'), pool('controllers', 3, 'controller', boundTo('a'))]
+      for (const resource of [aware, kafka()])
+        expect((await read(joined(resource, ...pools), flags)).shape.controllerRacks).toEqual(['a', 'a', 'a'])
+    },
+  )
+
+  test.for<[string, string[], object]>([
+    ['the racks of the controllers', [aware, ...brokersIn('a', 'b', 'c')], {}],
+    ['the racks that the brokers have', [aware, ...brokersIn('a')], { racks: 2 }],
+    ['Without broker.rack', [kafka(), ...brokersIn('a', 'b', 'c')], { racks: 3 }],
+  ])('"%s" leaves only the outage of a rack undecided', async ([reason, documents, flags]) => {
+    const { gaps } = await read(joined(...documents, POOLS[1]!), flags)
+    expect(gaps).toMatchObject([{ reason: expect.stringContaining(reason), kinds: ['rack-outage'] }])
+  })
 })
 
 test('one of several clusters is chosen by its name', async () => {

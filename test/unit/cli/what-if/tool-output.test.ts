@@ -32,7 +32,7 @@ test('the outputs of both tools give the brokers, their racks and version, and t
   ])
   expect(options.replicasIn).toEqual({ topic: ['c', 'c'], offsets: ['a'] })
   expect(cluster.simulated).toEqual({ 'replica.lag.time.max.ms': '9000' })
-  expect(open).toEqual([])
+  expect(open).toEqual(['Not read: the racks of the controllers. Give --controller-racks.'])
 })
 
 test('what a description of topics does not show is a gap', async () => {
@@ -78,4 +78,17 @@ test.for<[string, RegExp]>([
   ],
 ])('an output that is not whole is refused (%#)', async ([text, message]) => {
   await expect(read(text)).rejects.toThrow(message)
+})
+
+test('racks from an option leave open where the listed replicas are, unless each broker has its own', async () => {
+  const rows = ['1,2,3', '4,5,6', '1,4,2'].map(
+    (ids, at) => `Topic: o Partition: ${at} Leader: 1 Replicas: ${ids} Isr: ${ids}`,
+  )
+  const config = written({
+    'topics.txt': ['Topic: o PartitionCount: 3 ReplicationFactor: 3 Configs:', ...rows].join('\n'),
+  })
+  const openWith = async (racks: number) =>
+    (await readSetup({ config, brokers: 6, controllers: 3, kafkaVersion: '4.4', racks })).open
+  expect(await openWith(3)).toEqual([expect.stringContaining("the racks of the topic's replicas")])
+  expect(await openWith(6)).toEqual([])
 })
