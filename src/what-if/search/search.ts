@@ -90,7 +90,9 @@ export async function attempt(setup: Setup, incident: Incident, run: RunPlan): P
   if (plan.faults.some(({ id }) => id < FIRST_TIMING_ID && !reached.faults.includes(id))) return undefined
   const isCertain = (question: Question) => !isStop(question) || effects.harms[question]!.isEndless === true
   const harms = questions.filter((question) => effects.harms[question] !== undefined && isCertain(question))
-  return { incident, effects, harms, undecided: effects.isComplete ? null : undecided('the cluster did not recover') }
+  // An idempotent producer of kafkajs can be stuck in a healthy cluster.
+  const reason = harms.includes('writesStop') ? 'writes did not resume' : 'the cluster did not recover'
+  return { incident, effects, harms, undecided: effects.isComplete ? null : undecided(reason) }
 }
 
 /** The mildest trial with this harm. */

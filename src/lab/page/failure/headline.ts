@@ -33,7 +33,9 @@ function ofSettings({ plan, effects }: RecordedRun): readonly [string, string] |
   if (effects === undefined) return undefined
   const { question } = plan.whatIf!
   const harm = question && effects.harms[question]
-  const absent = effects.isComplete ? 'not in this run' : 'undecided, because the cluster did not recover'
+  const absent = effects.isComplete
+    ? 'not in this run'
+    : 'undecided, because the cluster or its clients did not recover'
   const others = questions.flatMap((other) => (other === question ? [] : (effects.harms[other]?.message ?? [])))
   const lines = [...(plan.story === undefined ? [] : [plan.story]), ...others.map((message) => `Also, ${message}`)]
   const { writesStop, readsStop } = effects.pausesMs
