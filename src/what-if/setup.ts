@@ -91,6 +91,10 @@ export function setupOf(options: WhatIfSetup): Setup {
     caveats.push(
       "The group's offsets have one replica. While its broker is down, no consumer can commit, start or take over.",
     )
+  if (shape.replicas > 2 && cluster.ofTopic('unclean.leader.election.enable') === 'true')
+    caveats.push(
+      'Unclean elections lose acknowledged records if only a replica that lags is left. That can take more failures than are tried.',
+    )
   const placement = placementOf({ ...shape, topic: shape.replicas, offsets, transactions }, options)
   if (placement.assumed !== undefined) caveats.push(placement.assumed)
   const isClassic = consumer.planned.protocol === 'classic'

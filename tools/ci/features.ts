@@ -18,6 +18,10 @@ export const features: Features = {
   'samsa demo': ['README: npm start', 'cli/usage: ["demo"'],
   'samsa init': ['compatibility/librdkafka-services: init finds', 'application/init: a service that cannot start'],
   'samsa what-if': ['cli/what-if: passes a limit', 'cli/what-if: within --fail-on fails'],
+  'a review of a cluster': [
+    'cli/what-if-review: pass a limit that they keep',
+    'cli/what-if-review: only the weak one fails',
+  ],
   'a policy of what-if': ['cli/what-if: holds for the textbook setup', 'cli/what-if: is violated if two controllers'],
   'samsa properties': ['cli/properties: holds for the correct broker', 'cli/properties: a planted bug is caught'],
   'samsa chaos': ['README: --twice', 'README: chaos --mutant'],

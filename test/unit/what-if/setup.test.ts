@@ -95,3 +95,9 @@ test('a pattern of names has alternatives, optional parts and wildcards', () => 
   expect(names.listed.toSorted()).toEqual(['a.b', 'a.c.d', 'a.c.e', 'x.y', 'y'])
   expect(['ssl.key', 'a-b', 'xy'].map(names.has)).toEqual([true, false, false])
 })
+
+test('unclean elections are named, because their loss can take three failures', () => {
+  const caveatsWith = (isUnclean: boolean) =>
+    setupOf({ replicas: 3, topicSettings: { 'unclean.leader.election.enable': isUnclean } }).caveats
+  expect([caveatsWith(true), caveatsWith(false)]).toEqual([[expect.stringContaining('Unclean elections lose')], []])
+})
