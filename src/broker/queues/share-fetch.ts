@@ -3,6 +3,7 @@
  * from one after another. If it gets nothing, because the records were aborted for example, it waits again.
  *
  * It uses only states that the share coordinator has confirmed, and waits briefly for that even if its time is up.
+ * Each fetch of a session begins at another partition, so that a busy one does not starve the rest.
  * What it reads counts against the memory budget of all fetches. Source: Kafka's `DelayedShareFetch`.
  */
 
@@ -40,7 +41,7 @@ export class ShareFetch implements Fetcher {
   #deadline: Timer | undefined
   #isWaiting = false
   #isTimeUp: boolean
-  /** Set while the fetch may outlast its time for a confirmation. */
+  /** Set while the fetch may wait for a confirmation, although its time is up or another partition has records. */
   #confirmationWait: Timer | undefined
   #isAbandoned = false
   #hasEnded = false
@@ -62,10 +63,10 @@ export class ShareFetch implements Fetcher {
 
   start(): void {
     const { clock, maxWaitMs, maxRecords } = this.#options
-    if (maxRecords > 0 && maxWaitMs < CONFIRMATION_WAIT_MS && this.#isInDoubt()) {
+    if (maxRecords > 0 && this.#isInDoubt()) {
       this.#confirmationWait = clock.setTimer(CONFIRMATION_WAIT_MS * 1000, () => {
         this.#confirmationWait = undefined
-        this.#expire()
+        if (this.#isWaiting) this.#gatherOrWait()
       })
     }
     if (!this.#isTimeUp) this.#deadline = clock.setTimer(maxWaitMs * 1000, () => this.#expire())
@@ -78,9 +79,9 @@ export class ShareFetch implements Fetcher {
     this.#expire()
   }
 
-  wake(share: SharePartition): void {
+  wake(): void {
     assert(this.#isWaiting, 'only a waiting fetch is woken')
-    if (this.#isDue() || this.#mustEnd()) this.#gather(this.#options.shares.indexOf(share))
+    if (this.#isDue() || this.#mustEnd()) this.#gather()
   }
 
   #expire(): void {
@@ -101,29 +102,47 @@ export class ShareFetch implements Fetcher {
   }
 
   #isDue(): boolean {
+    const { shares, minBytes } = this.#options
+    if (shares.some(({ closedWith }) => closedWith !== undefined)) return true
+    if (this.#awaitsFirst()) return false
     let bytes = 0
-    for (const share of this.#options.shares) {
+    for (const share of shares) {
       bytes += this.#readyBytesOf(share)
-      if (share.closedWith !== undefined || bytes >= Math.max(this.#options.minBytes, 1)) return true
+      if (bytes >= Math.max(minBytes, 1)) return true
     }
     return false
   }
 
-  #gatherOrWait(): void {
+  get #firstIndex(): number {
     const { shares, session } = this.#options
+    return session.fetches % Math.max(shares.length, 1)
+  }
+
+  /**
+   * Whether the partition whose turn it is has records, and lacks only its confirmation. A slow member would otherwise always get the
+   * partition that its last acknowledgement has confirmed. An outage of one share coordinator must not slow down every fetch, so none
+   * waits for a confirmation that is overdue.
+   */
+  #awaitsFirst(): boolean {
+    const first = this.#options.shares[this.#firstIndex]
+    if (this.#confirmationWait === undefined || !first?.isInDoubtFor(this)) return false
+    return first.unansweredSinceUs > this.startedUs - CONFIRMATION_WAIT_MS * 1000 && first.readyBytes > 0
+  }
+
+  #gatherOrWait(): void {
+    const { shares } = this.#options
     assert(this.#results.size === 0, 'a fetch that has a result does not wait again')
     for (const share of shares) share.confirmFor(this)
-    // Each fetch of a session begins at another partition, so that a busy one does not starve the rest.
-    if (this.#mustEnd() || this.#isDue()) return this.#gather(session.fetches % Math.max(shares.length, 1))
+    if (this.#mustEnd() || this.#isDue()) return this.#gather()
     this.#isWaiting = true
     for (const { waiting } of shares) waiting.add(this)
   }
 
-  #gather(firstIndex: number): void {
+  #gather(): void {
     const { shares } = this.#options
     if (this.#isWaiting) for (const { waiting } of shares) waiting.delete(this)
     this.#isWaiting = false
-    this.#ahead = [...shares.slice(firstIndex), ...shares.slice(0, firstIndex)].reverse()
+    this.#ahead = [...shares.slice(this.#firstIndex), ...shares.slice(0, this.#firstIndex)].reverse()
     this.#readOn()
   }
 

@@ -42,7 +42,7 @@ export interface Fetcher extends FetchTimes {
   /** Whether its member can no longer receive records. */
   readonly isGone: boolean
   /** Called while it waits, if the share partition has records, is confirmed or is closed. */
-  wake(share: SharePartition): void
+  wake(): void
 }
 
 /** A call to the share coordinator can fail at once, so the next check must not follow at once. */
@@ -87,6 +87,10 @@ export class SharePartition {
 
   get isWriting(): boolean {
     return this.#stored.isWriting
+  }
+
+  get unansweredSinceUs(): number {
+    return this.#stored.unansweredSinceUs
   }
 
   /** An estimate of the bytes that a fetch could read now. */
@@ -153,7 +157,7 @@ export class SharePartition {
     this.#isWaking = true
     for (const fetcher of this.waiting) {
       if (this.readyBytes === 0) break
-      fetcher.wake(this)
+      fetcher.wake()
     }
     this.#isWaking = false
   }
@@ -166,7 +170,7 @@ export class SharePartition {
     this.#dropDeliveries(outcome)
     this.#host.closed(this)
     this.#stored.close(outcome)
-    for (const fetcher of this.waiting) fetcher.wake(this)
+    for (const fetcher of this.waiting) fetcher.wake()
     assert(this.waiting.size === 0, 'no fetch waits for a closed share partition')
   }
 
@@ -208,7 +212,7 @@ export class SharePartition {
   #confirmOrWake(): void {
     for (const fetcher of [...this.waiting]) {
       this.confirmFor(fetcher)
-      if (this.waiting.has(fetcher)) fetcher.wake(this)
+      if (this.waiting.has(fetcher)) fetcher.wake()
     }
   }
 

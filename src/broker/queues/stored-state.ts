@@ -80,6 +80,7 @@ export class StoredState {
   #stateEpoch = -1
   readonly #confirmation = { sentUs: -Infinity, answeredUs: -Infinity }
   #isChecking = false
+  #unansweredSinceUs = Infinity
   /** The stored start offset plus the finished offsets above it, from which the lag is computed. */
   #finished = 0
   /** Bounded by the records in flight, and by the time for which the client retries the write before them. */
@@ -97,6 +98,11 @@ export class StoredState {
 
   get isChecking(): boolean {
     return this.#isChecking
+  }
+
+  /** When the first check since the last confirmation was sent, in monotonic time. Infinity if there was none. */
+  get unansweredSinceUs(): number {
+    return this.#unansweredSinceUs
   }
 
   get isOver(): boolean {
@@ -127,9 +133,10 @@ export class StoredState {
   reconfirm(progress: Change['progress']): void {
     assert(this.#wasRead, 'a state is read before it is confirmed')
     if (this.#isChecking) return
-    const { leaderEpoch, fenced, replaced, confirmed, unanswered } = this.#options
+    const { clock, leaderEpoch, fenced, replaced, confirmed, unanswered } = this.#options
     const finished = this.#finished
     this.#isChecking = true
+    this.#unansweredSinceUs = Math.min(this.#unansweredSinceUs, clock.monotonicUs())
     this.#call('summarize', { leaderEpoch }, (error, summary, sentUs) => {
       this.#isChecking = false
       if (summary === undefined) {
@@ -234,6 +241,7 @@ export class StoredState {
   }
 
   #confirm(sentUs: number): void {
+    this.#unansweredSinceUs = Infinity
     this.#confirmation.sentUs = Math.max(this.#confirmation.sentUs, sentUs)
     this.#confirmation.answeredUs = this.#options.clock.monotonicUs()
   }

@@ -115,7 +115,7 @@ export class Consumers {
   }
 
   /** Acknowledges all that the member holds, and fetches more. */
-  work(member: string, type: number = accept): void {
+  work(member: string, type: number = accept, fields: Partial<ShareFetchRequest> = {}): void {
     const batchesOf = (partition: StandInPartition) =>
       this.#heldBy(member, partition).map((offset) => ({
         firstOffset: offset,
@@ -124,6 +124,7 @@ export class Consumers {
       }))
     this.#send(member, apis.shareFetch, new Map(this.#broker.dataPartitions.map((one) => [one, batchesOf(one)])), {
       maxWaitMs: 1,
+      ...fields,
     })
   }
 

@@ -86,6 +86,9 @@ export class FetchTimes {
     if (model.nowUs > startedUs + waitMs * 1000) return 'its time is up'
     if (session!.end !== undefined || startedUs <= this.#configuredUs) return false
     if (settled.some((queue) => this.#loaded(queue) === undefined)) return 'its state is not being loaded'
+    // It may be the turn of a partition whose state is not confirmed yet.
+    const unsettled = queues.filter((queue) => !settled.includes(queue) && this.#loaded(queue) !== undefined)
+    if (unsettled.length > 0 && model.nowUs <= startedUs + CONFIRMATION_WAIT_MS * 1000) return false
     return this.#readyBytes(settled) >= Math.max(minBytesOf(call), 1) && 'enough records are available'
   }
 

@@ -37,6 +37,7 @@ export const leaderSetup = {
   isolation: fc.constantFrom(...ISOLATIONS),
   reset: fc.constantFrom('earliest', 'earliest', 'latest', `by_duration:PT${RESET_DURATION_MS / 1000}S`),
   end: fc.constantFrom('drain', 'drain', 'stop'),
+  pauseMs: fc.constantFrom(1200, 1200, 600, 2),
 }
 
 type Setup = Drawn<typeof leaderSetup>

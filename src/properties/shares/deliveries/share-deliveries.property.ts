@@ -21,6 +21,7 @@ import { MEMBERS } from './consumers.ts'
 import { ISOLATIONS, Leader, LOCK_MS, leaderSetup, states } from './leader.ts'
 import { depose, resetState, resetWithinEpoch } from './other-writers.ts'
 import { progressOf } from './state-calls.ts'
+import { takeTurns } from './turns.ts'
 
 const { accept, release } = ACKNOWLEDGE_TYPE
 const CHANGES = Object.entries<readonly (string | number)[]>({
@@ -128,8 +129,9 @@ export const property = stateful({
     end === 'drain'
       ? `all faults end, ${MEMBERS[0]} accepts all that is left, and the broker stops`
       : 'the broker stops',
-  finish(leader, { end }) {
+  finish(leader, { end, pauseMs }) {
     if (end === 'drain') drain(leader)
+    if (end === 'drain' && leader.dataPartitions.length > 1) takeTurns(leader, pauseMs)
     stop(leader)
   },
 })

@@ -112,11 +112,18 @@ function outcomeOfWait(node: Node, call: ShareCall, model: Model): Outcome {
     return `${node.name} has not answered ${nameOf(call)} after ${Math.round((model.nowUs - startedUs) / 1000)} ms, although nothing is left to wait for`
   const isHungry = fetch !== undefined && fetch.maxRecords > 0 && fetch.minBytes <= 1 && acquiredBy(call) === 0
   if (!isHungry || !call.isAlone || call.session?.end !== undefined) return true
+  const leader = model.queues.leaderAt(node.id)
+  // It may wait for the state of another partition, whose turn it is.
+  const reachableUs = [...fetched.keys()].map((queue) => {
+    const loaded = leader.loaded.get(queue)
+    return loaded === undefined ? 0 : model.queues.coordinators.reachableSinceUs(node.id, queue, loaded.loadedUs)
+  })
+  const turnUs = Math.max(fromUs, Math.min(fromUs + CONFIRMATION_WAIT_MS * 1000, Math.max(...reachableUs)))
   return checkEach(fetched, ([queue, { error }]) => {
-    const loaded = error === undefined ? model.queues.leaderAt(node.id).loaded.get(queue) : undefined
+    const loaded = error === undefined ? leader.loaded.get(queue) : undefined
     const isSame =
       loaded !== undefined && queue.loadings.of(node.id).unloadedUs < startedUs && !loaded.hasIsolationChanged(call)
-    return isSame ? inQueue(queue, problemOfIdleFetch(loaded, call, fromUs, model)) : undefined
+    return isSame ? inQueue(queue, problemOfIdleFetch(loaded, call, turnUs, model)) : undefined
   })
 }
 
