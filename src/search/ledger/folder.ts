@@ -69,12 +69,16 @@ export class SearchFolder {
     if (names.length > RUNS_MAX)
       throw new LedgerError(`${this.path} has more than ${RUNS_MAX} runs; delete the oldest, or start a new ledger`)
     const runs = new Map<string, RunRecord>()
+    const namesByWork = new Map<string, string>()
     for (const name of names) {
       const path = join(this.path, 'runs', name)
-      // A second copy of a run would count twice.
       if (!RUN_FILE.test(name)) throw damaged(path, 'samsa gives no run this name')
       const run = await read(path, runRecord)
       if (folderName(run.search) !== this.name) throw damaged(path, `it belongs to another search, "${run.search}"`)
+      // A copy would count twice. It may be of an earlier moment of the run.
+      const work = `${run.build} ${run.startedAt} ${run.claimed[0]}`
+      if (run.cpuMs > 0 && namesByWork.has(work)) throw damaged(path, `it has the same run as ${namesByWork.get(work)}`)
+      if (run.cpuMs > 0) namesByWork.set(work, name)
       runs.set(name, run)
     }
     return runs

@@ -6,6 +6,7 @@
  */
 
 import { randomInt } from 'node:crypto'
+import { existsSync } from 'node:fs'
 import { setTimeout } from 'node:timers/promises'
 import { type Cause, causeId, isSameCause } from './cause.ts'
 import { newRunName, SearchFolder } from './folder.ts'
@@ -21,7 +22,7 @@ import {
   type Seeds,
 } from './records.ts'
 import { firstFree, united } from './seed-ranges.ts'
-import { type LedgerSummary, summaryOf } from './summary.ts'
+import { type LedgerSummary, type OtherSearch, summaryOf } from './summary.ts'
 
 export interface LedgerOptions {
   readonly folder: string
@@ -83,6 +84,7 @@ export class Ledger {
   /** One for each cause that the ledger had when it was opened. */
   readonly earlier: readonly EarlierFailure[]
   readonly #folder: SearchFolder
+  readonly #otherSearches: readonly OtherSearch[]
   readonly #meters: Meters
   readonly #name: string
   #run: RunRecord
@@ -91,10 +93,16 @@ export class Ledger {
   /** The write that has not begun, and so will have every change until then. */
   #nextWrite: Promise<void> | undefined
 
-  private constructor(folder: SearchFolder, earlier: readonly EarlierFailure[], options: LedgerOptions) {
+  private constructor(
+    folder: SearchFolder,
+    earlier: readonly EarlierFailure[],
+    others: readonly OtherSearch[],
+    options: LedgerOptions,
+  ) {
     const { search, build, meters = processMeters } = options
     this.earlier = earlier
     this.#folder = folder
+    this.#otherSearches = others
     this.#meters = meters
     const now = this.#now()
     this.#name = newRunName(now)
@@ -111,7 +119,7 @@ export class Ledger {
         earlier.set(causeId(cause), { cause, lane: last.lane, seed: last.seed, saved: undefined })
     for (const [id, saved] of await folder.readCases())
       earlier.set(id, { cause: saved.cause, lane: saved.lane, seed: saved.seed, saved })
-    return new Ledger(folder, [...earlier.values()], options)
+    return new Ledger(folder, [...earlier.values()], await failedSearchesBeside(folder, options.folder), options)
   }
 
   /** The replay's `failures` of other causes are listed, but do not count, because no new seed has found them. */
@@ -184,7 +192,8 @@ export class Ledger {
   /** Includes what other processes have added meanwhile. @throws {LedgerError} */
   async summary(): Promise<LedgerSummary> {
     const runs = await this.#folder.readRuns()
-    return summaryOf(this.#folder, [...runs.values()], await this.#folder.readCases(), this.#run)
+    const summary = summaryOf(this.#folder, [...runs.values()], await this.#folder.readCases(), this.#run)
+    return { ...summary, otherSearches: this.#otherSearches }
   }
 
   async #claimsOfOthers(): Promise<readonly Seeds[]> {
@@ -204,6 +213,16 @@ export class Ledger {
   #now(): string {
     return new Date(this.#meters.nowMs()).toISOString()
   }
+}
+
+async function failedSearchesBeside(own: SearchFolder, ledger: string): Promise<readonly OtherSearch[]> {
+  const found: OtherSearch[] = []
+  for (const folder of existsSync(ledger) ? await SearchFolder.allIn(ledger) : []) {
+    const runs = folder.name === own.name ? [] : [...(await folder.readRuns()).values()]
+    const causes = new Set(runs.flatMap((run) => run.causes.map(({ cause }) => causeId(cause)))).size
+    if (causes > 0) found.push({ search: runs[0]!.search, causes })
+  }
+  return found
 }
 
 function withFailure(causes: RunRecord['causes'], failure: Failure, last: Occurrence, count: number) {

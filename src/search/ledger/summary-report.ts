@@ -32,6 +32,7 @@ export function ledgerLines(summary: LedgerSummary | undefined): readonly string
     ...causes.slice(0, CAUSES_SHOWN_MAX).flatMap(linesOf),
     ...(further > 0 ? [`  The report has ${further} more.`] : []),
     ...rateSentences(summary),
+    ...otherSentences(summary),
     '',
   ].map(printable)
 }
@@ -52,7 +53,7 @@ export function ledgerSection(summary: LedgerSummary | undefined): string {
     const name = each.build === summary.build ? `${each.build} (this one)` : each.build
     return [name, grouped(each.seeds), duration(each.cpuMs), grouped(each.failures), rateOf(each)].map(prose)
   })
-  return `<h2>The ledger</h2><p>${prose(rateSentences(summary).join(' '))}</p>
+  return `<h2>The ledger</h2><p>${prose([...rateSentences(summary), ...otherSentences(summary)].join(' '))}</p>
 ${table(['cause', 'in this build', 'failures', 'first', 'last'], causes)}
 ${table(['build', 'seeds', 'CPU time', 'failures', 'per CPU hour'], builds)}`
 }
@@ -68,6 +69,12 @@ function rateSentences({ build, builds, total, causes, cpuMsSinceNewCause }: Led
       ? `No cause was found in ${since}.`
       : `${counted(causes.length, 'cause')} so far; ${since} since the last new one.`,
   ]
+}
+
+function otherSentences({ otherSearches = [] }: LedgerSummary): readonly string[] {
+  return otherSearches.map(
+    ({ search, causes }) => `Not replayed: ${counted(causes, 'cause')} of another search in this ledger, "${search}".`,
+  )
 }
 
 function rateOf({ failuresPerCpuHour: rate }: Effort): string {

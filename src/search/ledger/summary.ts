@@ -49,6 +49,13 @@ export interface LedgerSummary {
   readonly causes: readonly CauseSummary[]
   /** Without a cause, it is all of the CPU time. */
   readonly cpuMsSinceNewCause: number
+  /** Those in the same ledger that have found a failure. A run has neither replayed nor counted it. Absent in a merge, which shows all. */
+  readonly otherSearches?: readonly OtherSearch[]
+}
+
+export interface OtherSearch {
+  readonly search: string
+  readonly causes: number
 }
 
 /** For the report of a search. */

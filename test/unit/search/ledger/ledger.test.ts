@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
@@ -196,4 +196,17 @@ test('what Windows, macOS and a kill leave in a ledger does no harm, but a secon
   expect((await open()).earlier).toHaveLength(1)
   cpSync(file, file.replace('.json', ' copy.json'))
   await expect(open()).rejects.toThrow('samsa gives no run this name')
+  renameSync(file.replace('.json', ' copy.json'), file.replace(/.{8}\.json$/, '00000000.json'))
+  await expect(open()).rejects.toThrow('it has the same run as')
+})
+
+test('a summary mentions the other searches of its ledger that have failed', async () => {
+  await search(await open({ search: 'chaos --brokers 3' }), 'S1', 'S2', 'S1')
+  await search(await open({ search: 'properties' }), undefined)
+  const summary = await (await open()).summary()
+  expect(summary.otherSearches).toEqual([{ search: 'chaos --brokers 3', causes: 2 }])
+  expect(ledgerLines(summary)).toContain(
+    'Not replayed: 2 causes of another search in this ledger, "chaos --brokers 3".',
+  )
+  expect(ledgerSection(summary)).toContain('Not replayed')
 })
