@@ -22,6 +22,12 @@ export function lastRecords(
   return { below, above }
 }
 
+/** The batches that have records for users, unless their transaction is aborted. */
+export function dataBatches(batches: readonly Batch[]): readonly Batch[] {
+  const aborted = abortedBatches(batches)
+  return batches.filter(({ header }) => !header.isControl && !aborted.has(header.baseOffset))
+}
+
 /** The base offsets of the batches of aborted transactions. */
 export function abortedBatches(batches: readonly Batch[]): ReadonlySet<number> {
   return new Set(

@@ -8,10 +8,12 @@ import { anomalies } from '../../workloads/checker/anomalies.ts'
 import { oracleAnomalies } from '../../workloads/oracles/oracle-anomalies.ts'
 import { invariantsByArea } from '../invariants/table.ts'
 import { checkpointsFollowRecords } from '../programs/mirror/checkpoints-follow-records.ts'
+import { copiesKeepOrder, translationsSkipNothing } from '../programs/mirror/committed-copies.ts'
 import { mirrorFencesPredecessors } from '../programs/mirror/fences-predecessors.ts'
 import { checkpointsFollowOutput } from '../programs/processors/checkpoints-follow-output.ts'
 import { processorFencesPredecessors } from '../programs/processors/fences-predecessors.ts'
 import { outputCommitsWithCheckpoint } from '../programs/processors/output-commits-with-checkpoint.ts'
+import { consecutiveVersions, oneSchemaPerId, onlyCompatible } from '../programs/registry/committed-schemas.ts'
 import { writersAreFenced } from '../programs/registry/writers-are-fenced.ts'
 import { checkedCounter, runsCounter, SHORT_RUNS, serviceCounter } from '../run/counters.ts'
 import { NOTHING_LEAKS } from '../run/phases/leaks.ts'
@@ -40,8 +42,8 @@ const WHOLE_RUNS = 'whole runs'
 const OF_PROGRESS = ['L2 everything is answered', 'L8 nothing leaks', 'the mirror catches up', 'the registry answers']
 
 const invariantsOfServices = {
-  'Schema registry': [writersAreFenced],
-  Mirror: [checkpointsFollowRecords, mirrorFencesPredecessors],
+  'Schema registry': [writersAreFenced, oneSchemaPerId, onlyCompatible, consecutiveVersions],
+  Mirror: [checkpointsFollowRecords, mirrorFencesPredecessors, copiesKeepOrder, translationsSkipNothing],
   'Stream processors': [checkpointsFollowOutput, outputCommitsWithCheckpoint, processorFencesPredecessors],
 }
 
@@ -64,19 +66,13 @@ const catalog: readonly Entry[] = [
     'L8 nothing leaks': 'A broker releases the resources of clients that have disconnected.',
   }),
   ...entries('Mirror', serviceCounter('mirror'), {
-    'mirrored records keep their order':
-      'A mirror copies every record unchanged, and none before those that precede it.',
     'the last copies are in order':
       'A mirror repeats a record only with all later ones, so a compacted copy has the newest values.',
     'mirrored records do not come back': 'No mirror copies a record back to the cluster that it came from.',
-    'translated offsets skip nothing': 'A group that moves to the other cluster misses no record.',
     'the mirror catches up': 'Once faults are healed, the target gets all records, settings and group offsets.',
   }),
   ...entries('Schema registry', serviceCounter('registry'), {
-    'no id means two schemas': 'A schema id stands for one schema, on every registry instance and forever.',
-    'no incompatible schema is accepted': 'Every version of a subject satisfies its compatibility level.',
     'acknowledged registrations stay': 'A registered schema keeps its id and version until it is deleted.',
-    'versions are consecutive': 'Each new schema of a subject gets the next version. A soft deletion frees no number.',
     'the registry answers': 'Once faults are healed, every registry instance accepts valid changes.',
   }),
   ...entries('Stream processors', serviceCounter('processors'), {

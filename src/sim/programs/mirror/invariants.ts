@@ -29,7 +29,9 @@ export interface Logs {
   readonly copy: readonly Entry[]
 }
 
-export function entryOf({ offset, key, value, timestampMs, headers }: ConsumedRecord): Entry {
+type Content = Pick<ConsumedRecord, 'offset' | 'key' | 'value' | 'timestampMs' | 'headers'>
+
+export function entryOf({ offset, key, value, timestampMs, headers }: Content): Entry {
   const text = (bytes: Uint8Array | null): string | null => bytes && decodeUtf8(bytes)!
   const rest = JSON.stringify([text(key), timestampMs, ...headers.map((header) => [header.key, text(header.value)])])
   return { offset, value: text(value) ?? `the tombstone of ${text(key)}`, rest }
@@ -66,7 +68,18 @@ export function skippedForward({ original, copy }: Logs, inOriginal: number, inC
   return original.find(({ offset, value }) => offset >= inOriginal && !ahead.has(value))
 }
 
-/** The same for a reader that goes back from the copy to the original. */
+/**
+ * The same while the copy still grows. The record may yet be copied, unless the copy that is just before the consumer is of that record
+ * or a later one.
+ */
+export function overtaken(logs: Logs, inOriginal: number, inCopy: number): Entry | undefined {
+  const before = logs.copy.findLast(({ offset, value }) => offset < inCopy && !value.startsWith(FOREIGN))
+  const reached = logs.original.find(({ value }) => value === before?.value)?.offset ?? -1
+  const skipped = skippedForward(logs, inOriginal, inCopy)
+  return skipped !== undefined && skipped.offset <= reached ? skipped : undefined
+}
+
+/** The first record that a consumer misses if it goes back from the copy to the original. */
 export function skippedBackward({ original, copy }: Logs, inCopy: number, inOriginal: number): Entry | undefined {
   const read = new Set(copy.filter(({ offset }) => offset < inCopy).map(({ value }) => value))
   return original.find(({ offset, value }) => offset < inOriginal && !read.has(value))

@@ -9,6 +9,7 @@ import { actorProcesses } from '../actors.ts'
 import { notingExpiries } from '../one-producer-id.ts'
 import type { ClusterIndex, Machine, ProgramContext, Service } from '../program.ts'
 import { checkpointsFollowRecords } from './checkpoints-follow-records.ts'
+import { committedCopies } from './committed-copies.ts'
 import { mirrorFencesPredecessors } from './fences-predecessors.ts'
 import { MirrorCheck } from './final-check.ts'
 import { ALIASES, GROUP, generateMirror, homeOf, operationKinds, settingChecks, TOPICS } from './plan.ts'
@@ -39,7 +40,11 @@ export const mirrorService: Service = {
     ]
     return {
       processes: processes.map((process) => ({ ...process, cluster: homeOf(process.name) })),
-      invariants: [checkpointsFollowRecords, notingExpiries(mirrorFencesPredecessors, check.expiries)],
+      invariants: [
+        checkpointsFollowRecords,
+        notingExpiries(mirrorFencesPredecessors, check.expiries),
+        ...committedCopies(context, mirrors),
+      ],
       finalCheck: { name: 'mirror-judge', main: (machine) => check.run(machine) },
     }
   },

@@ -94,7 +94,7 @@ const windows: Application = {
 export const applications = { sessions, windows }
 
 /** Decodes an input record. */
-export function eventOf({ value, offset }: ConsumedRecord): LoggedEvent {
+export function eventOf({ value, offset }: Pick<ConsumedRecord, 'value' | 'offset'>): LoggedEvent {
   return { ...JSON.parse(decodeUtf8OrEmpty(value)), offset }
 }
 

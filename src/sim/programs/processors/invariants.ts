@@ -30,7 +30,10 @@ export interface PartitionEvidence {
 }
 
 /** Checks that every table, including a zombie's, equals the model's table at its offset. */
-export function checkTables({ model }: Application, { partition, tables, input }: PartitionEvidence): void {
+export function checkTables(
+  { model }: Application,
+  { partition, tables, input }: Omit<PartitionEvidence, 'output'>,
+): void {
   for (const { node, offset, table } of tables) {
     const expected = model(input.filter((event) => event.offset < offset)).table
     for (const key of new Set([...expected.keys(), ...table.keys()])) {

@@ -1,4 +1,7 @@
-/** The processors of one run. Records every table that an instance restores or checkpoints, and checks them all at the end. */
+/**
+ * The processors of one run. Each table that an instance restores or checkpoints is checked at once, because most runs end before the
+ * final check. That one adds the output, and the table that the next owner would get.
+ */
 
 import type { Client } from '../../../client/client.ts'
 import { Changelog } from '../../../services/streams/changelog.ts'
@@ -11,11 +14,14 @@ import { awaitGroup, readToEnd } from '../../../workloads/stream-processing/proc
 import { writeTransaction } from '../../../workloads/transactions/write-transaction.ts'
 import type { PlannedOperation } from '../../../workloads/workload.ts'
 import { scramble } from '../../../world/scramble.ts'
+import { recordsIn } from '../../facts/batch.ts'
+import { dataBatches } from '../../facts/last-records.ts'
 import type { AnyInvariant } from '../../invariants/invariant.ts'
+import type { PartitionLog } from '../../model/nodes/node.ts'
 import { actorProcesses } from '../actors.ts'
 import { CheckFailed } from '../check-failed.ts'
 import { notingExpiries } from '../one-producer-id.ts'
-import type { Machine, ProgramContext, ProgramProcess, RunningProgram } from '../program.ts'
+import type { Machine, ObservedModel, ProgramContext, ProgramProcess, RunningProgram } from '../program.ts'
 import {
   APPLICATION_ID,
   applications,
@@ -66,6 +72,8 @@ export class RunningProcessors implements RunningProgram {
   readonly #settings: ProcessorsSettings
   readonly #tables: SeenTable[] = []
   readonly #expiries = new Set<string>()
+  /** The committed logs, by partition name. */
+  readonly #logs = new Map<string, PartitionLog>()
   #mismatches = 0
 
   constructor(context: ProgramContext) {
@@ -80,6 +88,10 @@ export class RunningProcessors implements RunningProgram {
       ...context.planned.nodes.map((name) => ({ name, restart: 'always', main }) as const),
       ...actorProcesses(context.planned.operations, (machine, own) => this.#produce(machine, own)),
     ]
+  }
+
+  observe(model: ObservedModel): void {
+    model.listen({ BatchesCommitted: ({ log }) => void this.#logs.set(log.name, log) })
   }
 
   async #runProcessor(node: Machine): Promise<void> {
@@ -188,7 +200,11 @@ export class RunningProcessors implements RunningProgram {
     if (offset > 0) this.#context.covered(`processor ${kind} a table`)
     if (kind === 'checkpointed' && this.#settings.exactlyOnce === true)
       this.#context.covered('processor committed a transaction')
-    this.#tables.push({ node: node.name, partition, offset, table: processor.table(partition)! })
+    const seen = { node: node.name, partition, offset, table: processor.table(partition)! }
+    this.#tables.push(seen)
+    const batches = dataBatches(this.#logs.get(`${INPUT}-${partition}`)?.batchesFrom(0) ?? [])
+    const input = batches.flatMap(({ bytes }) => recordsIn(bytes).map(eventOf))
+    checkTables(applications[this.#settings.application], { partition, tables: [seen], input })
   }
 
   /** A wrong checksum is allowed only if a tombstone can expire during a restore. A later restore then succeeds. */

@@ -6,6 +6,7 @@ import { first } from '../../../world/problem.ts'
 import { actorProcesses } from '../actors.ts'
 import { CheckFailed } from '../check-failed.ts'
 import type { Machine, ProgramContext, Service } from '../program.ts'
+import { consecutiveVersions, oneSchemaPerId, onlyCompatible } from './committed-schemas.ts'
 import { runInstance } from './instance.ts'
 import { REGISTRY_ANSWERS, RegistryModel } from './invariants.ts'
 import { generateRegistry, operationKinds } from './plan.ts'
@@ -61,7 +62,7 @@ export const registryService: Service = {
     const main = (machine: Machine) => runInstance(machine, context)
     return {
       processes: [...nodes.map((name) => ({ name, restart: 'always', main }) as const), ...users],
-      invariants: [writersAreFenced],
+      invariants: [writersAreFenced, oneSchemaPerId, onlyCompatible, consecutiveVersions],
       finalCheck: { name: 'registry-judge', main: (machine) => checkInstances(machine, context, model) },
     }
   },

@@ -7,6 +7,7 @@ import { encodeCheckpoint } from '../../../../src/services/mirror/records.ts'
 import { checkpointsFollowRecords } from '../../../../src/sim/programs/mirror/checkpoints-follow-records.ts'
 import {
   orderProblem,
+  overtaken,
   repeated,
   skippedBackward,
   skippedForward,
@@ -40,6 +41,14 @@ test('a translation must not skip a record that has no copy ahead of it', () => 
   expect(skippedForward(logs('a b a b c'), 1, 4)?.value).toBe('b')
   expect(skippedBackward(logs('a a b c'), 2, 1)).toBeUndefined()
   expect(skippedBackward(logs('a a b c'), 2, 2)?.value).toBe('b')
+})
+
+test('a translation skips a record at once if the copy has passed it, but not while it may be copied again', () => {
+  expect(overtaken(logs('a b'), 1, 2)?.value).toBe('b')
+  expect(overtaken(logs('a b foreign'), 1, 3)?.value).toBe('b')
+  expect(overtaken(logs('a b'), 2, 2)).toBeUndefined()
+  expect(overtaken(logs('a b c a b'), 2, 5)).toBeUndefined()
+  expect(overtaken(logs('a b c a b'), 0, 3)).toBeUndefined()
 })
 
 test('a record that is copied back to the source is found', () => {
