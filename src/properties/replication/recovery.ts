@@ -15,10 +15,14 @@ import { FETCH_WAIT_MS } from './setup.ts'
 
 const RECOVERY_MS = 3000
 const CHECK_MS = 50
+/** Each repetition repairs a flipped bit, and a case has far fewer. */
+const REPETITIONS_MAX = 20
 
 export async function recover(cluster: Cluster): Promise<void> {
   const { stage } = cluster
   heal(cluster)
+  await awaitReportsOfFullDisks(cluster)
+  for (const { disk } of stage.machines.nodes) if (disk.othersBytes > 0) disk.othersBytes = 0
   await settle(cluster)
   await askLeaders(cluster, produceTo, RECOVERY_MS)
   // Followers learn of a deletion when their fetches end, and confirm it before the next ones do.
@@ -35,18 +39,41 @@ export async function recover(cluster: Cluster): Promise<void> {
   }
 }
 
+/** Full disks stay. */
 function heal({ stage, network, controller, brokers }: Cluster): void {
   for (const { node, traffic } of network.holds) network.release(node, traffic)
   for (const held of network.held) network.deliver(held)
-  for (const { disk } of stage.machines.nodes) {
-    disk.injector = undefined
-    if (disk.othersBytes > 0) disk.othersBytes = 0
-  }
+  for (const { disk } of stage.machines.nodes) disk.injector = undefined
   for (const broker of brokers.values()) broker.learn('all batches')
   for (const { name: topic } of controller.image.topics()) {
     const limits = [...controller.image.topicSettings(topic).keys()].filter((name) => name.includes('throttled'))
     controller.commit(limits.map((name) => configRecord(name, null, topic)))
   }
+}
+
+/** A full disk outlasts the other faults, until the controller knows enough to move the leadership away from it. */
+async function awaitReportsOfFullDisks(cluster: Cluster): Promise<void> {
+  const { stage } = cluster
+  for (let ms = 0; ; ms += CHECK_MS) {
+    const [unreported] = unreportedReplicas(cluster)
+    if (unreported === undefined) return
+    ensure(
+      ms < RECOVERY_MS,
+      `after ${RECOVERY_MS} ms, the controller does not know that ${unreported} is on a full disk`,
+      'a broker with a full disk reports each replica that another in-sync one could replace',
+    )
+    await stage.pass(CHECK_MS)
+  }
+}
+
+function* unreportedReplicas({ stage: { model }, serving }: Cluster): Generator<string> {
+  for (const { id } of serving.filter(({ services }) => services.directory.isFull))
+    for (const partition of model.metadata.partitions.values()) {
+      const { replicas, directories, isr, leader } = partition
+      const unmarked = isr.filter((each) => directories[replicas.indexOf(each)] !== FULL_DIRECTORY)
+      if (leader >= 0 && unmarked.length > 1 && unmarked.includes(id) && model.metadata.isAvailable(partition, id))
+        yield `${model.metadata.nameOf(partition)} on broker ${id}`
+    }
 }
 
 async function settle(cluster: Cluster): Promise<void> {
@@ -109,7 +136,7 @@ function* problemsOf(cluster: Cluster): Generator<string> {
  * Each leader must respond with success within this time. A flipped bit outlasts the other faults until a read finds it, and then its
  * replica is withdrawn. So if the requests lead to such a read, they are repeated after the repair.
  */
-async function askLeaders(cluster: Cluster, ask: typeof produceTo, withinMs: number): Promise<void> {
+async function askLeaders(cluster: Cluster, ask: typeof produceTo, withinMs: number, repetitions = 0): Promise<void> {
   const targets = cluster.ids
     .flatMap((id) => targetsAt(cluster, id))
     .filter(({ replica }) => replica?.role === 'leader')
@@ -118,8 +145,13 @@ async function askLeaders(cluster: Cluster, ask: typeof produceTo, withinMs: num
   for (const target of targets) ask(cluster, target, (code) => code === errorCode.NONE && open.delete(target.name))
   await cluster.stage.pass(withinMs, () => open.size === 0)
   if (cluster.damageFindings > damageFindings) {
+    ensure(
+      repetitions < REPETITIONS_MAX,
+      `the brokers still find damage after ${REPETITIONS_MAX} repairs`,
+      'a repair removes the damage that was found',
+    )
     await settle(cluster)
-    return askLeaders(cluster, ask, withinMs)
+    return askLeaders(cluster, ask, withinMs, repetitions + 1)
   }
   ensure(
     open.size === 0,
