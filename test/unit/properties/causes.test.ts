@@ -35,9 +35,9 @@ const numbers: Property<number> = {
   },
 }
 
-function clauseAt(value: number): string | null {
+function clauseOf(check: () => unknown): string | null {
   try {
-    numbers.check(value, undefined as never)
+    check()
   } catch (error) {
     return failureCause(error, numbers).clause
   }
@@ -46,18 +46,11 @@ function clauseAt(value: number): string | null {
 
 test('a cause is the check that has failed, whatever values its message has', () => {
   const long = 'the log of … has … records'
-  expect([1000, 2001, 1, 2].map(clauseAt)).toEqual([long, long, 'the response', 'the response'])
+  const clauses = [1000, 2001, 1, 2].map((value) => clauseOf(() => numbers.check(value, undefined as never)))
+  expect(clauses).toEqual([long, long, 'the response', 'the response'])
 })
 
 test('a check in a function without a name is its own cause', () => {
-  const clauseOf = (check: () => void): string | null => {
-    try {
-      check()
-    } catch (error) {
-      return failureCause(error, numbers).clause
-    }
-    return null
-  }
   expect(clauseOf(() => ensure(false, 'the timer has fired'))).toBe('the timer has fired')
 })
 
