@@ -28,8 +28,8 @@ class Cleanings {
    */
   readonly aborted = new Set<number>()
   /**
-   * The offsets of the records that one of them could remove, because a later record had the same key. The repair of a damaged replica
-   * may truncate that later record, and copies it again.
+   * The offsets of the records that one of them could remove for a later record with the same key, which was then truncated. The repair
+   * of a damaged replica does that, and copies the later record again.
    */
   readonly superseded = new Set<number>()
   /** After a truncation, or a crash that lost the end of the log, a producer's last batch may be one that was removed below this offset. */
@@ -47,14 +47,17 @@ export const compaction = guarantee('S19 compaction', {
   CleaningBegun(known, { replica, endOffset }, model) {
     const dirtyFrom = Math.max(known.endOffset, replica.startOffset)
     noteCleaning(known, replica, endOffset)
-    const { name, startOffset, highWatermark } = replica
+    const { name, highWatermark } = replica
     if (!isAllowedBySettings(model, replica, (config) => hasPolicy(config, 'compact'))) {
       return `${name} is compacted, but its cleanup.policy is ${replica.config.cleanupPolicy}`
     }
-    // As in Kafka, a restart forgets that a marker is not committed yet, and an emptied log forgets the transactions of deleted records.
-    const batches = replica.mayLackSnapshots ? replica.batchesFrom(startOffset) : replica.batches
-    const offset = Math.min(highWatermark, firstOpenOffset(batches) ?? highWatermark)
-    if (endOffset <= offset) return checkLag(replica, dirtyFrom, endOffset) ?? checkRatio(replica, endOffset, model)
+    // As in Kafka, a restart forgets that a marker is not committed yet.
+    const stableEnd = (batches: readonly Batch[]) => Math.min(highWatermark, firstOpenOffset(batches) ?? highWatermark)
+    const offset = stableEnd(replica.batchesFrom(replica.forgotten.deletedEnd))
+    if (endOffset <= offset) {
+      model.isExcused('a producer that a rebuilt state lacks', endOffset > stableEnd(replica.batches))
+      return checkLag(replica, dirtyFrom, endOffset) ?? checkRatio(replica, endOffset, model)
+    }
     const what = endOffset > highWatermark ? 'the high watermark is' : 'a transaction is open from'
     return { message: `${name} is compacted up to ${endOffset}, but ${what} ${offset}`, offset }
   },
@@ -62,20 +65,22 @@ export const compaction = guarantee('S19 compaction', {
   LogLoaded(known, { replica, endOffset }) {
     if (known.reached.length === 0) return
     known.hasChanged = true
-    if (endOffset < replica.endOffset) noteTruncation(known, endOffset)
+    if (endOffset < replica.endOffset) noteTruncation(known, replica, endOffset)
   },
   LogBegunAnew: (known) => void Object.assign(known, new Cleanings()),
-  LogTruncated(known, { endOffset }) {
-    noteTruncation(known, endOffset)
+  LogTruncated(known, { replica, endOffset }) {
+    noteTruncation(known, replica, endOffset)
     known.endOffset = Math.min(known.endOffset, endOffset)
     for (const offset of known.aborted) if (offset >= endOffset) known.aborted.delete(offset)
     for (const cleaning of known.reached) cleaning.endOffset = Math.min(cleaning.endOffset, endOffset)
   },
-  LogInspected(known, { replica }) {
+  LogInspected(known, { replica }, model) {
     if (!known.hasChanged || known.reached.length === 0) return
     known.hasChanged = false
     const left = replica.batchesOnDisk()
-    const problem = checkEach([tableProblem, markerProblem, producerProblem], (check) => check(known, replica, left))
+    const problem = checkEach([tableProblem, markerProblem, producerProblem], (check) =>
+      check(known, replica, left, model),
+    )
     return typeof problem !== 'object' || { ...problem, message: `${replica.name}: ${problem.message}` }
   },
 })
@@ -112,7 +117,8 @@ function checkRatio({ name, node, config, startOffset, cleanedTo }: Replica, end
   return `${name} is compacted, but ${share}; min.cleanable.dirty.ratio is ${config.minCleanableDirtyRatio}`
 }
 
-function noteTruncation(known: Cleanings, endOffset: number): void {
+function noteTruncation(known: Cleanings, replica: Replica, endOffset: number): void {
+  if (endOffset < known.endOffset) noteSuperseded(known, replica, endOffset)
   known.truncatedEnd = Math.max(known.truncatedEnd, known.endOffset)
   for (const offset of known.superseded) if (offset >= endOffset) known.superseded.delete(offset)
 }
@@ -122,7 +128,6 @@ function noteCleaning(known: Cleanings, replica: Replica, endOffset: number): vo
   if (!known.reached.some((one) => one.endOffset >= endOffset && one.atMs <= atMs))
     known.reached.push({ endOffset, atMs })
   if (replica.transactions.length > 0) noteAborted(known, replica, endOffset)
-  noteSuperseded(known, replica, endOffset)
   known.endOffset = Math.max(known.endOffset, endOffset)
   known.latestMs = Math.max(known.latestMs, atMs)
   for (const one of replica.recentConfigs)
@@ -140,18 +145,16 @@ function noteAborted(known: Cleanings, replica: Replica, endOffset: number): voi
   for (const offset of aborted) if (offset < endOffset) known.aborted.add(offset)
 }
 
-function noteSuperseded({ aborted, superseded }: Cleanings, replica: Replica, endOffset: number): void {
-  const batches = replica.batchesFrom(replica.startOffset)
-  const { below } = lastRecords(batches, aborted, endOffset)
-  for (const { header, records } of batches) {
+function noteSuperseded({ aborted, superseded, endOffset }: Cleanings, replica: Replica, cutOffset: number): void {
+  const { below: truncated } = lastRecords(replica.batchesFrom(cutOffset), aborted, endOffset)
+  for (const { header, records } of replica.batchesBetween(0, cutOffset)) {
     if (header.isControl) continue
-    for (const { key, offset } of records)
-      if (key !== undefined && offset < (below.get(key)?.offset ?? 0)) superseded.add(offset)
+    for (const { key, offset } of records) if (key !== undefined && truncated.has(key)) superseded.add(offset)
   }
 }
 
 /** `left` has the batches on the disk. */
-function tableProblem(known: Cleanings, replica: Replica, left: readonly Batch[]): Outcome {
+function tableProblem(known: Cleanings, replica: Replica, left: readonly Batch[], { isExcused }: Model): Outcome {
   const aborted = new Set([...abortedBatches(replica.batches), ...known.aborted])
   const isInLog = ({ header }: Batch): boolean => header.lastOffset >= replica.startOffset
   const written = lastRecords(replica.batches.filter(isInLog), aborted, known.endOffset)
@@ -162,7 +165,8 @@ function tableProblem(known: Cleanings, replica: Replica, left: readonly Batch[]
   return checkEach(written.below, ([key, { offset, isTombstone, batch }]) => {
     const now = found.below.get(key)
     // The first batch may begin with deleted records. As in Kafka, the cleaner does not map their keys.
-    if (now?.offset === offset || offset < replica.startOffset || known.superseded.has(offset)) return undefined
+    if (now?.offset === offset || offset < replica.startOffset) return undefined
+    if (isExcused('a record whose successor was truncated', known.superseded.has(offset))) return undefined
     if (now !== undefined) return removed(offset, 'and with it the latest value of its key')
     if (!isTombstone) return removed(offset, 'although it is the last record of its key')
     return horizonProblem(known, 'tombstone', batch, offset)

@@ -6,6 +6,7 @@ import { type Batch, epochStartsIn, firstBatchFrom } from '../../facts/batch.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
 import type { FileName } from '../../facts/listing.ts'
 import { batchesOn, checkpointEntries, type DiskSegment } from '../../facts/log-files.ts'
+import type { IsExcused } from '../../model/excuses.ts'
 import type { Replica } from '../../model/nodes/node.ts'
 import { lastSequenceOf } from '../../model/nodes/producers.ts'
 
@@ -82,19 +83,22 @@ export function timeIndexEndProblem(disk: DiskView, partition: string, { baseOff
 
 /**
  * A producer's rows must be its batches below the snapshot's offset, in order, ending with its last one. Producers whose
- * batches were all deleted may be absent. A snapshot need not know a batch that compaction has removed, because it may have been
- * computed from the files.
+ * batches were all deleted may be absent. A snapshot need not know a batch that compaction has removed, if the states were
+ * computed from the files since that batch was appended.
  */
-export function snapshotProblem(disk: DiskView, replica: Replica, fromOffset: number): string | undefined {
+export function snapshotProblem(disk: DiskView, replica: Replica, fromOffset: number, isExcused: IsExcused) {
   let stored: ReadonlySet<number> | undefined
   const isKnown = ({ lastOffset }: BatchHeader): boolean => {
-    if (!replica.wasCleaned) return true
+    if (lastOffset >= replica.forgotten.compactedEnd) return true
     stored ??= new Set(batchesOn(disk, replica.name, 0, true).map(({ header }) => header.lastOffset))
     return stored.has(lastOffset)
   }
   for (const { offset, name } of disk.numbered(replica.name, 'snapshot', fromOffset)) {
-    const problem = oneSnapshotProblem(disk.read(replica.name, name)!, replica, offset, isKnown)
-    if (problem !== undefined) return `the producer snapshot at ${offset} ${problem}`
+    const bytes = disk.read(replica.name, name)!
+    if (oneSnapshotProblem(bytes, replica, offset, () => true) === undefined) continue
+    const problem = oneSnapshotProblem(bytes, replica, offset, isKnown)
+    if (!isExcused('a producer that a rebuilt state lacks', problem === undefined))
+      return `the producer snapshot at ${offset} ${problem}`
   }
   return undefined
 }

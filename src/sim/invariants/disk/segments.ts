@@ -54,7 +54,7 @@ function logProblem(
     const timeIndex = timeIndexProblem(disk, replica.name, segment)
     if (timeIndex !== undefined) return { message: timeIndex, offset, about: 'time index' }
   }
-  const snapshots = snapshotProblem(disk, replica, fromOffset)
+  const snapshots = snapshotProblem(disk, replica, fromOffset, model.isExcused)
   if (snapshots !== undefined) return { message: snapshots, about: 'producer snapshot' }
   const epochs = epochCheckpointProblem(disk, replica, segments)
   return epochs === undefined ? undefined : { message: epochs, about: 'epoch checkpoint' }

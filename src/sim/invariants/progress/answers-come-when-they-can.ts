@@ -29,8 +29,9 @@ const PENDING_MAX = 512
 
 const delayedApis: ReadonlySet<number> = new Set([apis.fetch.key, apis.produce.key, apis.deleteRecords.key])
 const unknownTopic = codesOf('UNKNOWN_TOPIC_ID', 'UNKNOWN_TOPIC_OR_PARTITION')
-/** As in Kafka, a fetch waits for its other topics despite these errors, and reads nothing that could fail while it waits. */
-const endsNoWait = [...unknownTopic, ...codesOf('TOPIC_AUTHORIZATION_FAILED', 'CORRUPT_MESSAGE', 'KAFKA_STORAGE_ERROR')]
+/** As in Kafka, a fetch waits for its other topics despite these errors. */
+const endsNoWait = [...unknownTopic, errorCode.TOPIC_AUTHORIZATION_FAILED]
+const failedRead = codesOf('CORRUPT_MESSAGE', 'KAFKA_STORAGE_ERROR')
 
 type Response = FactOf<'ProduceResponse' | 'FetchResponse' | 'DeleteRecordsResponse'>
 
@@ -84,6 +85,8 @@ interface Wait {
   readonly logs?: readonly string[]
   /** Whether it may also have waited for a transaction coordinator. */
   readonly needsVerification?: boolean
+  /** Whether it has completed only because a read failed. A fetch reads nothing while it waits, so it may have noticed that late. */
+  readonly isByFailedRead?: boolean
 }
 
 function checkResponse<Of extends Response>(
@@ -113,7 +116,10 @@ function checkResponse<Of extends Response>(
   const where = partitions[0] === undefined ? {} : { partition: partitions[0] }
   const heldMs = Math.round((doneUs - beganUs) / 1000)
   const readyUs = Math.max(beganUs, state.imageUs, ...wait.readyUs)
-  if (completed !== undefined && isLate(readyUs, 0) && !isThrottled(response, partitions, model)) {
+  const isExcused = (): boolean =>
+    isThrottled(response, partitions, model) ||
+    model.isExcused('a read that fails after the wait', wait.isByFailedRead === true)
+  if (completed !== undefined && isLate(readyUs, 0) && !isExcused()) {
     const earlier = `${Math.round((doneUs - readyUs) / 1000)} ms earlier, at the last change to ${partitions.join(', ')}`
     return { message: `${completed} completed after ${heldMs} ms, but could have completed ${earlier}`, ...where }
   }
@@ -200,10 +206,13 @@ function waitOfFetch({ logs }: Changes, response: FactOf<'FetchResponse'>, start
     )
   })
   const partitions = results.map(({ name }) => name)
+  const completed = hasLostTopic ? 'a fetch whose topic was deleted' : completedByCondition(response)
+  const isByFailedRead = completed === undefined && results.some(({ code }) => failedRead.includes(code))
   return {
     partitions,
     allowedMs: Math.max(response.request.body.maxWaitMs, 0),
-    completed: hasLostTopic ? 'a fetch whose topic was deleted' : completedByCondition(response),
+    completed: isByFailedRead ? 'a fetch whose read failed' : completed,
+    isByFailedRead,
     readyUs: partitions.map((name) => logs.of(name).changedUs),
     // Only the quorum writes before it responds to a fetch.
     needs: partitions[0] === METADATA_PARTITION ? LOCAL : ['process', 'disk'],
@@ -232,7 +241,7 @@ function completedByCondition({ request, body }: FactOf<'FetchResponse'>): strin
   for (const { topic, topicId, partitions } of body.responses) {
     const requested = topics.find((one) => one.topic === topic && one.topicId === topicId)?.partitions
     for (const { partitionIndex, errorCode: code, divergingEpoch, records } of partitions) {
-      if (endsNoWait.includes(code)) continue
+      if (endsNoWait.includes(code) || failedRead.includes(code)) continue
       if (code !== errorCode.NONE) return 'a fetch that returns an error'
       if (divergingEpoch.endOffset >= 0) return 'a fetch with a diverging epoch'
       bytes += countedBytes(records, requested?.find((one) => one.partition === partitionIndex)?.partitionMaxBytes)

@@ -12,10 +12,11 @@ const FLUSHES_MAX = 32
 class LogTimes {
   /** Something changed that may complete a delayed operation. */
   changedUs = 0
-  /** The flushes since the log was last truncated or loaded, or its replica changed its role. */
+  /** The flushes since the log was last truncated or loaded, or created. */
   flushes: { readonly endOffset: number; readonly atUs: number }[] = []
   /** By producer id, the open transactions that have got a batch since then. */
   readonly open = new Map<number, { readonly producerEpoch: number; readonly sinceUs: number }>()
+  topicId: Uuid | undefined
   /** The last removal of a replica with this name. */
   removal: { readonly topicId: Uuid; readonly atUs: number } | undefined
 }
@@ -49,10 +50,13 @@ export const changeListeners = {
   LogTruncated: startedOver,
   LogLoaded: startedOver,
   LogBegunAnew: startedOver,
-  // A new replica begins with a role, so it inherits nothing from a removed one with the same name.
+  // A new replica begins with a role, and inherits nothing from a removed one with the same name.
   ReplicaRoleChanged(changes: Changes, fact: FactOf<'ReplicaRoleChanged'>, model: Model): void {
-    startedOver(changes, fact, model)
-    if (fact.role === 'none') changes.logs.of(fact.partition).removal = { topicId: fact.topicId, atUs: model.nowUs }
+    const log = changes.logs.of(fact.partition)
+    if (fact.role === 'none' || fact.topicId !== log.topicId) startedOver(changes, fact, model)
+    else changed(changes, fact, model)
+    log.topicId = fact.topicId
+    if (fact.role === 'none') log.removal = { topicId: fact.topicId, atUs: model.nowUs }
   },
   // A truncation at the log end removes only an epoch without records, so no `LogTruncated` follows. A fetch in that epoch then fails.
   StateEntered(changes: Changes, fact: FactOf<'StateEntered'>, model: Model): void {

@@ -34,7 +34,11 @@ export const writableWithRoom = guarantee('L1 a partition is writable while enou
       if (obstacle === undefined) return true
       const sinceUs = model.nowUs - waits.measure(model, node, `${key}/${listed(withRoom)}/${term.startedUs}`)
       if (!node.isOverdue(sinceUs, allowedUs, [...model.voters, ...state.isr], ALL_BUT_SPACE)) return undefined
-      const isStuck = [node.id, ...model.voters].some((id) => lacksRoomForMetadata(model.node(id), term.node))
+      const lacksRoom = (id: number): boolean => lacksRoomForMetadata(model.node(id), term.node)
+      const isStuck =
+        lacksRoom(term.node.id) ||
+        2 * model.voters.filter(lacksRoom).length >= model.voters.length ||
+        [node.id, state.leader].some((id) => lacksRoom(id) && !isInformed(model, model.node(id), term.node, key))
       if (model.isExcused('a full disk that stops a partition', isStuck)) return undefined
       const partition = model.metadata.nameOf(state)
       const although = `its in-sync replicas with room are ${listed(withRoom)}`
@@ -52,6 +56,15 @@ function lacksRoomForMetadata(node: Node, controller: Node): boolean {
       ? newestSnapshotBytesOn(controller.disk())
       : (source.batchAt(endOffset)?.header.sizeBytes ?? 0)
   return node.lacksRoomFor(nextBytes)
+}
+
+/** Whether the node's metadata has the partition's current state, and the election of the active controller. */
+function isInformed({ metadata, metadataHistory }: Model, { imageEnd }: Node, controller: Node, key: string): boolean {
+  const epochAt = (offset: number) => controller.metadataLog.batchAt(offset)?.header.leaderEpoch
+  return (
+    metadataHistory.at(imageEnd).partitions.get(key)?.partitionEpoch === metadata.partitions.get(key)!.partitionEpoch &&
+    epochAt(imageEnd - 1) === epochAt(controller.metadataLog.endOffset - 1)
+  )
 }
 
 function obstacleOf({ logs }: Model, { id }: Node, key: string, { leader, isr }: CommittedPartition) {

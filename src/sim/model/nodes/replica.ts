@@ -23,7 +23,7 @@ export type Period = 'current' | 'recent' | 'all'
 export interface Host {
   readonly isInCluster: boolean
   readonly lastEnd: ProcessEnd | 'none'
-  readonly rot: { readonly hasOccurred: boolean }
+  readonly rot: { reaches(log: string): boolean }
   disk(): DiskView
   wasFullSince(sinceUs: number): boolean
   logConfigs(of: { readonly topicId: Uuid | undefined }, period: Period): readonly LogConfig[]
@@ -65,6 +65,11 @@ export class ReplicaState<Node extends Host> {
   wasCleaned = false
   /** The offset that the last cleaning has reached, or 0 if the broker may have forgotten it. */
   cleanedTo = 0
+  /**
+   * A load or a truncation computes the producer states again. The last one may have forgotten the batches below `deletedEnd`, and
+   * those below `compactedEnd` that the files lacked.
+   */
+  forgotten = { deletedEnd: 0, compactedEnd: 0 }
   /** The metadata took the replica from this node, which may have removed the log even if it has the replica again. */
   wasMovedAway = false
   /** The leader-epoch checkpoint on the disk was written when the log started at this offset or above. */
@@ -197,7 +202,7 @@ export class ReplicaState<Node extends Host> {
    * a snapshot may have rotted, or was computed from compacted batches.
    */
   get mayLackSnapshots(): boolean {
-    return this.#wasEmptied || this.wasCleaned || this.node.rot.hasOccurred
+    return this.#wasEmptied || this.wasCleaned || this.node.rot.reaches(this.name)
   }
 
   /** The broker lowers the cleaner's offset first, and does not restore it if the truncation or restart fails. */
@@ -256,7 +261,9 @@ export class ReplicaState<Node extends Host> {
     this.rewrites++
     this.cleanedTo = 0
     this.#batches.length = firstBatchFrom(this.#batches, endOffset)
-    this.#producers.rebuild(this.#batches, this.mayLackSnapshots ? this.startOffset : 0, this.wasCleaned)
+    const deletedEnd = this.mayLackSnapshots ? this.startOffset : 0
+    this.forgotten = { deletedEnd, compactedEnd: this.wasCleaned ? endOffset : 0 }
+    this.#producers.rebuild(this.#batches, deletedEnd, this.wasCleaned)
     this.endOffset = endOffset
     this.exposedEnd = Math.min(this.exposedEnd, endOffset)
   }

@@ -203,6 +203,18 @@ describe('S19: transactions in a compacted log', () => {
     expect(judge.broken).toEqual([`${S19} is compacted up to 2, but a transaction is open from 1`])
   })
 
+  test('hold back a cleaning after their records are deleted, also in a log that was cleaned before', () => {
+    const judge = written([
+      keyed('a=1', { baseOffset: 0 }),
+      inTransaction('a=2', 1, 0),
+      keyed('a=3', { baseOffset: 2 }),
+    ])
+    judge.event({ type: 'SegmentsCleaned', partition: orders, baseOffset: 0, endOffset: 1 })
+    judge.event({ type: 'LogStartMoved', partition: orders, startOffset: 2 })
+    judge.event({ type: 'CleaningBegun', partition: orders, endOffset: 3 })
+    expect(judge.broken).toContain(`${S19} is compacted up to 3, but a transaction is open from 1`)
+  })
+
   test('do not hold back a cleaning once their records are deleted and the log was emptied', () => {
     const judge = written([inTransaction('a=1', 0, 0)])
     judge.event({ type: 'LogBegunAnew', partition: orders, offset: 2 })

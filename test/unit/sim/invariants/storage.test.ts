@@ -213,12 +213,14 @@ describe('S20: a producer snapshot', () => {
     const marker = encodeEndTxnMarker({ type: 'ABORT', coordinatorEpoch: 0, timestamp: 1000, ...producer }, crc32c)
     assignOffsets(marker, 0, 2, 0)
     const batches = [...[0, 1].map((at) => batch({ at, producer: 4, sequence: at, isTransactional: true })), marker]
-    const isAccepted = (kept: readonly number[], rows: readonly Entry[]): boolean => {
+    const isAccepted = (kept: readonly number[], rows: readonly Entry[], isRebuilt = true): boolean => {
       const judge = new Judge()
       judge.configure({ 'log.cleanup.policy': 'compact' })
       for (const each of batches) judge.append(each)
       judge.files.set(firstLog, concatenated(...kept.map((at) => batches[at]!)))
       judge.event({ type: 'SegmentsCleaned', partition: orders, baseOffset: 0, endOffset: 3 })
+      const loaded = { partition: orders, startOffset: 0, endOffset: 3, recovered: true, truncatedBytes: 0 }
+      if (isRebuilt) judge.event({ type: 'LogLoaded', ...loaded })
       judge.files.set(logName(orders, 3, 'snapshot'), snapshot(...rows))
       judge.recomputeAll()
       expect(judge.broken.filter((line) => !line.includes('the producer snapshot at 3'))).toEqual([])
@@ -229,8 +231,12 @@ describe('S20: a producer snapshot', () => {
       ['only the marker of a producer', [[4, 0, -1, -1]], [2], [0, 2]],
       ['an earlier batch as the last one', [[4, 0, 0, 0]], [0, 2], [0, 1, 2]],
       ['no row of a producer', [], [2], [0, 2]],
-    ])('may have %s, unless the files show more', (_, rows, few, more) => {
-      expect([isAccepted(few, rows), isAccepted(more, rows)]).toEqual([true, false])
+    ])('may have %s, if it was computed from files that show no more', (_, rows, few, more) => {
+      expect([isAccepted(few, rows), isAccepted(more, rows), isAccepted(few, rows, false)]).toEqual([
+        true,
+        false,
+        false,
+      ])
     })
 
     test('may still have a batch that was removed', () => {
