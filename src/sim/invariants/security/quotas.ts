@@ -88,13 +88,14 @@ export const mutingEnds = guarantee<Map<string | null, number>>('L9 muting ends'
   },
 })
 
-/** Requests between nodes are exempt, except that a coordinator asks for the end offsets of a share group as a consumer does. */
+/** Requests between nodes are exempt, except that a coordinator asks for the ends of a share group's logs and epochs as a consumer does. */
 function isLimited(
   { isFromClient, request: { api, clientId, body }, session }: Served,
   states: Served['states'],
 ): boolean {
   const isAsConsumer =
-    api === apis.listOffsets && (body as { readonly replicaId: number }).replicaId === REPLICA_ID.consumer
+    (api === apis.listOffsets || api === apis.offsetForLeaderEpoch) &&
+    (body as { readonly replicaId: number }).replicaId === REPLICA_ID.consumer
   const [produced, fetched, time] = QUOTA_KEYS
   const keys = [
     time,
