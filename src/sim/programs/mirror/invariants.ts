@@ -69,14 +69,14 @@ export function skippedForward({ original, copy }: Logs, inOriginal: number, inC
 }
 
 /**
- * The same while the copy still grows. The record may yet be copied, unless the copy that is just before the consumer is of that record
- * or a later one.
+ * The same while the copy still grows, for the consumer's next record alone. That may yet be copied, unless the copy just before the
+ * consumer is of that record or a later one.
  */
 export function overtaken(logs: Logs, inOriginal: number, inCopy: number): Entry | undefined {
   const before = logs.copy.findLast(({ offset, value }) => offset < inCopy && !value.startsWith(FOREIGN))
   const reached = logs.original.find(({ value }) => value === before?.value)?.offset ?? -1
-  const skipped = skippedForward(logs, inOriginal, inCopy)
-  return skipped !== undefined && skipped.offset <= reached ? skipped : undefined
+  const next = logs.original.find(({ offset }) => offset >= inOriginal && offset <= reached)
+  return next && skippedForward({ ...logs, original: [next] }, inOriginal, inCopy)
 }
 
 /** The first record that a consumer misses if it goes back from the copy to the original. */
