@@ -13,6 +13,8 @@ import { isAllowedBySettings } from '../replaced-settings.ts'
 class Cleanings {
   /** The highest offset that any of them may have reached. */
   endOffset = 0
+  /** The same, without the offsets that a crash has taken since. New records there have superseded nothing. */
+  mappedEnd = 0
   /** The latest wall time at which one began. */
   latestMs = 0
   /** The lowest `delete.retention.ms` that any of them may have used. */
@@ -118,7 +120,8 @@ function checkRatio({ name, node, config, startOffset, cleanedTo }: Replica, end
 }
 
 function noteTruncation(known: Cleanings, replica: Replica, endOffset: number): void {
-  if (endOffset < known.endOffset) noteSuperseded(known, replica, endOffset)
+  if (endOffset < known.mappedEnd) noteSuperseded(known, replica, endOffset)
+  known.mappedEnd = Math.min(known.mappedEnd, endOffset)
   known.truncatedEnd = Math.max(known.truncatedEnd, known.endOffset)
   for (const offset of known.superseded) if (offset >= endOffset) known.superseded.delete(offset)
 }
@@ -129,6 +132,7 @@ function noteCleaning(known: Cleanings, replica: Replica, endOffset: number): vo
     known.reached.push({ endOffset, atMs })
   if (replica.transactions.length > 0) noteAborted(known, replica, endOffset)
   known.endOffset = Math.max(known.endOffset, endOffset)
+  known.mappedEnd = Math.max(known.mappedEnd, endOffset)
   known.latestMs = Math.max(known.latestMs, atMs)
   for (const one of replica.recentConfigs)
     known.deleteRetentionMs = Math.min(known.deleteRetentionMs, one.deleteRetentionMs)
@@ -145,8 +149,8 @@ function noteAborted(known: Cleanings, replica: Replica, endOffset: number): voi
   for (const offset of aborted) if (offset < endOffset) known.aborted.add(offset)
 }
 
-function noteSuperseded({ aborted, superseded, endOffset }: Cleanings, replica: Replica, cutOffset: number): void {
-  const { below: truncated } = lastRecords(replica.batchesFrom(cutOffset), aborted, endOffset)
+function noteSuperseded({ aborted, superseded, mappedEnd }: Cleanings, replica: Replica, cutOffset: number): void {
+  const { below: truncated } = lastRecords(replica.batchesFrom(cutOffset), aborted, mappedEnd)
   for (const { header, records } of replica.batchesBetween(0, cutOffset)) {
     if (header.isControl) continue
     for (const { key, offset } of records) if (key !== undefined && truncated.has(key)) superseded.add(offset)
