@@ -21,6 +21,7 @@ import {
   recordDeletions,
 } from '../../sim/invariants/responses/table.ts'
 import { readCommitted, truncatedTransactions } from '../../sim/invariants/transactions/read-committed.ts'
+import { transactionsAreVerified } from '../../sim/invariants/transactions/verifications.ts'
 import type { Description } from '../harness/property.ts'
 import { type Commands, stateful } from '../harness/stateful.ts'
 import { Cluster } from './cluster.ts'
@@ -30,7 +31,7 @@ import { describeSetup, type Setup } from './setup.ts'
 const invariants: readonly AnyInvariant[] = [
   ...[replicas, records, replication].flatMap((table) => Object.values(table)),
   ...[produces, fetches, incrementalResponses, listedOffsets],
-  ...[recordDeletions, readCommitted, truncatedTransactions],
+  ...[recordDeletions, readCommitted, truncatedTransactions, transactionsAreVerified],
   ...[answersComeWhenTheyCan, timeoutsHaveACause, expiredRecordsGo, leftoversGo, recordsAreFlushed],
   ...[disk.problemsHaveACause, disk.checkpointsAreTrue],
 ]

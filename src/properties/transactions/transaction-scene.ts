@@ -59,8 +59,13 @@ interface Sent {
 }
 
 const HELD_MAX = 2
-// These are about the sequence numbers and the responses of Produce, which the stand-in partitions do not have.
-const { firstBatches: _sequences, postponedWrites: _responses, ...judged } = ofTransactions
+// These are about the sequence numbers, verifications and responses of Produce, which the stand-in partitions do not have.
+const {
+  firstBatches: _sequences,
+  postponedWrites: _responses,
+  transactionsAreVerified: _verifications,
+  ...judged
+} = ofTransactions
 const invariants = [...Object.values(judged), coordinatorsFailForACause]
 
 export class TransactionScene {

@@ -10,6 +10,6 @@ export const lateBatchNotVerified: Mutant = {
   source: 'KAFKA-14402, KIP-890',
   fault: 'none: a Produce request arrives outside its transaction',
   topology: withLateRequests(1),
-  invariants: ['S14 no orphaned transactions'],
+  invariants: ['S14 no orphaned transactions', 'S14 transactions are verified'],
   replace: () => ({ verification: { asksCoordinator: (addsPartition) => addsPartition } }),
 }

@@ -9,6 +9,7 @@ import { batchesOn, checkpointEntries, type DiskSegment } from '../../facts/log-
 import type { IsExcused } from '../../model/excuses.ts'
 import type { Replica } from '../../model/nodes/node.ts'
 import { lastSequenceOf } from '../../model/nodes/producers.ts'
+import { knownBatches } from '../records/producers.ts'
 
 export const INDEXES = ['index', 'timeindex', 'txnindex']
 export const SEGMENT_FILES = ['log', ...INDEXES]
@@ -82,7 +83,7 @@ export function timeIndexEndProblem(disk: DiskView, partition: string, { baseOff
 }
 
 /**
- * A producer's rows must be its batches below the snapshot's offset, in order, ending with its last one. Producers whose
+ * A producer's rows must be its batches below the snapshot's offset, in order, up to its last five. Producers whose
  * batches were all deleted may be absent. A snapshot need not know a batch that compaction has removed, if the states were
  * computed from the files since that batch was appended.
  */
@@ -141,6 +142,12 @@ function oneSnapshotProblem(
     const last = bounds.has(producerId) ? undefined : lastBelow(headers, offset, isKnown)
     if (last !== undefined && last.lastOffset >= Math.max(replica.startOffset, expiredEnd))
       return `lacks producer ${producerId}`
+    // A restart would forget these batches, and refuse their retries. Compaction may remove all but the last.
+    const newest = headers.at(-1)
+    if (newest === undefined || newest.lastOffset >= offset || replica.mayBeCompacted) continue
+    const oldest = knownBatches(replica, newest).find(({ baseOffset }) => baseOffset >= replica.startOffset)
+    if (oldest !== undefined && oldest.baseOffset < (bounds.get(producerId) ?? 0))
+      return `lacks the batch of producer ${producerId} at ${oldest.baseOffset}, which is one of its last five`
   }
   return undefined
 }

@@ -63,7 +63,10 @@ export const snapshotsCoverDeletions = guarantee('S10 snapshots cover what reten
 })
 
 /** The last batches of the producer in this epoch, back to where its sequence last started again. */
-function knownBatches({ producers }: Replica, { producerId, producerEpoch }: BatchHeader): readonly BatchHeader[] {
+export function knownBatches(
+  { producers }: Replica,
+  { producerId, producerEpoch }: BatchHeader,
+): readonly BatchHeader[] {
   const producer = producers.get(producerId)
   if (producer === undefined || producer.mayBeForgotten || producer.last.producerEpoch !== producerEpoch) return []
   const recent = producer.headers.slice(-REMEMBERED).filter(({ lastOffset }) => lastOffset >= producer.expiredEnd)
