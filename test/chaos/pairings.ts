@@ -164,9 +164,6 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
   'regressions/topic-id-never-synced': {
     patches: [{ file: 'broker/log/recovery/log-loader.ts', replace: 'syncTopicId(world, directory)', by: 'undefined' }],
   },
-  'false-alarms/abort-marker-lost-before-compaction': {
-    patches: [{ file: 'sim/invariants/disk/compaction.ts', replace: 'hasRecords(offset)', by: 'false' }],
-  },
   'false-alarms/controller-works-for-a-tenant': {
     patches: [
       {

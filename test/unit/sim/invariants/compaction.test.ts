@@ -197,6 +197,17 @@ describe('S19: transactions in a compacted log', () => {
     expect(judge.broken.filter((line) => line.startsWith('S19'))).toEqual([])
   })
 
+  test('take the outcome of the next marker if theirs is lost before the cleaning has removed them', () => {
+    const batches = [keyed('a=1'), inTransaction('a=2', 1, 0)]
+    const judge = written(batches)
+    judge.append(marker(3, 'ABORT'))
+    judge.event({ type: 'CleaningBegun', partition: orders, endOffset: 2 })
+    judge.event({ type: 'LogTruncated', partition: orders, endOffset: 3 })
+    judge.files.set(logName(orders, 2), keyed('later=1', { baseOffset: 2 }))
+    judge.append(marker(3, 'COMMIT'))
+    expect(clean(judge, of(batches, [1]), 2)).toEqual([])
+  })
+
   test('are not cleaned while they are open', () => {
     const judge = written(two.slice(0, 2))
     judge.event({ type: 'CleaningBegun', partition: orders, endOffset: 2 })

@@ -208,6 +208,18 @@ describe('S20: a producer snapshot', () => {
     }
   })
 
+  test('has the earlier batches of a producer too, whose retries may follow a restart', () => {
+    const foundIn = (...rows: readonly Entry[]) => {
+      const judge = new Judge()
+      for (const at of [0, 1]) judge.append(batch({ at, producer: 4, sequence: at }))
+      judge.files.set(logName(orders, 2, 'snapshot'), snapshot(...rows))
+      judge.recomputeAll()
+      return judge.broken
+    }
+    expect(foundIn([4, 0, 0, 0], [4, 0, 1, 1])).toEqual([])
+    expect(foundIn([4, 0, 1, 1])).toEqual([expect.stringContaining('lacks the batch of producer 4 at 0')])
+  })
+
   describe('of a compacted log', () => {
     const producer = { producerId: 4, producerEpoch: 0 }
     const marker = encodeEndTxnMarker({ type: 'ABORT', coordinatorEpoch: 0, timestamp: 1000, ...producer }, crc32c)
