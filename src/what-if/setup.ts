@@ -87,14 +87,7 @@ export function setupOf(options: WhatIfSetup): Setup {
   const transactions = isTransactional
     ? (replicasIn?.transactions?.length ?? factorOf('transaction.state.log.replication.factor'))
     : 0
-  if (offsets === 1 && shape.brokers > 1)
-    caveats.push(
-      "The group's offsets have one replica. While its broker is down, no consumer can commit, start or take over.",
-    )
-  if (shape.replicas > 2 && cluster.ofTopic('unclean.leader.election.enable') === 'true')
-    caveats.push(
-      'Unclean elections lose acknowledged records if only a replica that lags is left. That can take more failures than are tried.',
-    )
+  caveats.push(...caveatsOfReplicas(shape, offsets, cluster))
   const placement = placementOf({ ...shape, topic: shape.replicas, offsets, transactions }, options)
   if (placement.assumed !== undefined) caveats.push(placement.assumed)
   const isClassic = consumer.planned.protocol === 'classic'
@@ -130,6 +123,20 @@ export function setupOf(options: WhatIfSetup): Setup {
   }
   checkClients(setup)
   return setup
+}
+
+/** `offsets` is the number of replicas of the group's offsets. */
+function caveatsOfReplicas(
+  shape: Pick<Shape, 'brokers' | 'replicas'>,
+  offsets: number,
+  cluster: ClusterSettings,
+): readonly string[] {
+  const ofOffsets =
+    "The group's offsets have one replica. While its broker is down, no consumer can commit, start or take over."
+  const ofElections =
+    'Unclean elections lose acknowledged records if only a replica that lags is left. That can take more failures than are tried.'
+  const isUnclean = shape.replicas > 2 && cluster.ofTopic('unclean.leader.election.enable') === 'true'
+  return [...(offsets === 1 && shape.brokers > 1 ? [ofOffsets] : []), ...(isUnclean ? [ofElections] : [])]
 }
 
 function shapeOf(

@@ -38,7 +38,7 @@ export function nodesOf(
   const nodes = pools.flatMap((pool) => {
     checkFields(pool, 'spec', (name) => /^(config|role|replica)$|\./.test(name))
     const roles = rolesOf(pool)
-    // A broker has a rack only if Kafka is told so. A controller fails with its zone in any case.
+    // Without spec.kafka.rack, Kafka knows no rack of a broker. A controller fails with its zone in any case.
     const rack = key === undefined && roles.includes('broker') ? undefined : zoneOf(pool, key ?? ZONE_LABEL)
     return poolOf(pool, 'spec', roles).map((node) => ({ ...node, rack }))
   })
