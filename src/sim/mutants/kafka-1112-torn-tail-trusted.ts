@@ -13,6 +13,7 @@ export const tornTailTrusted: Mutant = {
     'S20 a damaged log is recovered',
     'S20 storage refinement',
     'S5 consistent read',
+    'S13 no outcome is guessed',
     'S1 acknowledged records survive',
     'the broker starts on what it left',
   ],
