@@ -1,27 +1,17 @@
 /** Reads the settings of a producer or a consumer from properties, from the log of Java's client, or from Spring's configuration. */
 
-import { filtered, type Remarks, type Settings, type Sourced } from '../../../what-if/described/description.ts'
+import { filtered } from '../../../what-if/described/description.ts'
 import { gap, OF_GROUP } from '../../../what-if/gap.ts'
 import { isBefore } from '../../../what-if/settings/versions.ts'
 import { withLiteralBackslashes } from '../../configuration/client/client-properties.ts'
 import { propertiesIn } from '../../configuration/properties-file.ts'
 import { asUsage, readTextFile } from '../../text-file.ts'
+import type { ClientFile } from './client-description.ts'
 import { type ClientRole, differingNames } from './java-names.ts'
 import { isLog, type LoggedBlock, loggedBlocks } from './logged-settings.ts'
 import { checkedProperties, isEnvFile, isYaml } from './plain-files.ts'
 import { refusal } from './refusal.ts'
 import { springClient } from './spring.ts'
-
-export interface ClientFile extends Remarks {
-  readonly settings: Settings
-  /** Where it shows that the client is Java's. */
-  readonly javaAt?: string
-  /** Of Java's client. */
-  readonly version?: Sourced | undefined
-  /** Other files that were read with it. */
-  readonly files?: readonly string[]
-  readonly isOfSpring?: boolean
-}
 
 /** A whole block of any version has these, among them its first and its last setting. */
 const ALWAYS = {

@@ -1,0 +1,14 @@
+/** What a file says about a producer or a consumer. */
+
+import type { Remarks, Settings, Sourced } from '../../../what-if/described/description.ts'
+
+export interface ClientFile extends Remarks {
+  readonly settings: Settings
+  /** Where it shows that the client is Java's. */
+  readonly javaAt?: string
+  /** Of Java's client. */
+  readonly version?: Sourced | undefined
+  /** Other files that were read with it. */
+  readonly files?: readonly string[]
+  readonly isOfSpring?: boolean
+}
