@@ -9,6 +9,6 @@ export const snapshotNamedAfterItsLastRecord: Mutant = {
   source: 'KAFKA-14618; KIP-630',
   fault: 'a snapshot is written',
   topology: { controllers: 3 },
-  invariants: ['S22 snapshots', 'S7 metadata matching', 'assertions of the broker hold'],
+  invariants: ['S22 snapshots', 'S7 metadata matching', 'S20 problems have a cause', 'assertions of the broker hold'],
   replace: () => ({ snapshots: { idOf: ({ offset, epoch }) => ({ endOffset: offset, epoch }) } }),
 }
