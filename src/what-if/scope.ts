@@ -1,7 +1,7 @@
 /** The kinds of incidents, and which of the incidents a search tries. */
 
 import type { Question } from '../sim/plan/what-if.ts'
-import type { Level } from './levels.ts'
+import { isWithin, type Level } from './levels.ts'
 
 export const incidentKinds = [
   'load',
@@ -50,4 +50,12 @@ export interface Scope {
 
 export function includesKind({ kinds = incidentKinds, without = [] }: Scope, kind: IncidentKind): boolean {
   return kinds.includes(kind) && !without.includes(kind)
+}
+
+/** Whether an incident has the scope's level and kinds. It does not look at the scope's `incident`. */
+export function includesIncident(
+  scope: Scope,
+  { level, kinds }: { readonly level: Level; readonly kinds: readonly IncidentKind[] },
+): boolean {
+  return isWithin(level, scope.upTo ?? 'disaster') && kinds.every((kind) => includesKind(scope, kind))
 }

@@ -14,7 +14,7 @@ import { didYouMean, similar } from '../../world/nearest-name.ts'
 import { isWithin, levels } from '../levels.ts'
 import { WhatIfError } from '../options.ts'
 import type { Tried } from '../result.ts'
-import { includesKind, type Scope } from '../scope.ts'
+import { includesIncident, type Scope } from '../scope.ts'
 import type { Setup } from '../setup.ts'
 import { incidentsAt, steadyLoad } from './incidents.ts'
 import { FIRST_TIMING_ID, type Incident, planOf } from './plan-of.ts'
@@ -66,12 +66,10 @@ function allIncidents(setup: Setup, { effects, undecided }: Trial): readonly Inc
 
 /** @throws {WhatIfError} if the scope names what the setup does not have, because nothing would then be found */
 function within(scope: Scope, all: readonly Incident[], { racks }: Setup): readonly Incident[] {
-  const { incident: asked, upTo = 'disaster' } = scope
+  const { incident: asked } = scope
   if (racks.length === 0 && (scope.kinds?.includes('rack-outage') || asked?.startsWith('rack-outage')))
     throw new WhatIfError('a rack-outage needs racks; give their number, or the rack of each broker')
-  const some = all.filter(
-    ({ level, kinds }) => isWithin(level, upTo) && kinds.every((kind) => includesKind(scope, kind)),
-  )
+  const some = all.filter((each) => includesIncident(scope, each))
   const ids = some.map(({ id }) => id)
   if (asked === undefined) return some
   if (ids.includes(asked)) return some.filter(({ id }) => id === asked)

@@ -185,8 +185,7 @@ function flipFlushed(backup: LogBackup, at: number): number | undefined {
   const endOffset = batchLastOffset(backup.batches.at(-1)!, 0) + 1
   backup.files.set(path, joined([...batches.slice(0, -1), flipped(last.slice(), at, CHECKED_FROM)]))
   if (!backup.isClean) backup.markCrashed(endOffset)
-  const previous = batches.at(-2)
-  return previous === undefined ? backup.offsetOf(path) : batchLastOffset(previous, 0) + 1
+  return endOf(backup, path, batches.slice(0, -1))
 }
 
 /** Only the batch itself shows where it ends. The wrong bytes are in its checksum and in a field that says where that is. */
@@ -209,15 +208,20 @@ function changeUnflushed(backup: LogBackup, at: number): number | undefined {
   backup.files.set(path, joined([...batches.slice(0, -1), last]))
   backup.remove([CLEANED_OFFSETS])
   backup.markCrashed(0)
-  const previous = batches.at(-2)
-  return previous === undefined ? backup.offsetOf(path) : batchLastOffset(previous, 0) + 1
+  return endOf(backup, path, batches.slice(0, -1))
 }
 
 /** No record is lost, but the broker cannot know that, so it must warn as if one was. */
 function appendGarbage(backup: LogBackup, at: number): number {
   const path = backup.paths('.log').at(-1)!
-  const last = batchesOf(backup.files.get(path)!).at(-1)
+  const batches = batchesOf(backup.files.get(path)!)
   backup.edit(path, (bytes) => joined([bytes, new Uint8Array(1 + (at % 100)).fill(0x55)]))
+  return endOf(backup, path, batches)
+}
+
+/** The offset that follows these first batches of a segment. */
+function endOf(backup: LogBackup, path: string, batches: readonly Uint8Array[]): number {
+  const last = batches.at(-1)
   return last === undefined ? backup.offsetOf(path) : batchLastOffset(last, 0) + 1
 }
 
