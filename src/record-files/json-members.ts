@@ -21,7 +21,7 @@ export function jsonMembers(text: string): readonly JsonMember[] {
       if (character === '}' || character === ']') depth--
     } else if (character === ':') colonAt = at
     else if ((character === ',' || character === '}') && colonAt >= 0) {
-      members.push({ name: JSON.parse(text.slice(nameAt, colonAt)), source: text.slice(colonAt + 1, at).trim() })
+      members.push({ name: nameIn(text.slice(nameAt, colonAt)), source: text.slice(colonAt + 1, at).trim() })
       nameAt = at + 1
     }
   }
@@ -30,7 +30,13 @@ export function jsonMembers(text: string): readonly JsonMember[] {
 
 /** The text must have one. */
 export function closingQuote(text: string, openingAt: number): number {
-  let at = openingAt + 1
-  while (text[at] !== '"') at += text[at] === '\\' ? 2 : 1
-  return at
+  for (let at = text.indexOf('"', openingAt + 1); ; at = text.indexOf('"', at + 1)) {
+    let backslashes = 0
+    while (text[at - backslashes - 1] === '\\') backslashes++
+    if (backslashes % 2 === 0) return at
+  }
+}
+
+function nameIn(quoted: string): string {
+  return quoted.includes('\\') ? JSON.parse(quoted) : quoted.trim().slice(1, -1)
 }

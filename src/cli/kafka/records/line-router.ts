@@ -5,7 +5,6 @@
  * records are placed by their keys, with a warning.
  */
 
-import type { ProducerRecord } from '../../../client/record-to-send.ts'
 import type { LineRecord } from '../../../record-files/record-json.ts'
 import { sayFailure } from '../../process/log-lines.ts'
 import type { InputLine } from './input-lines.ts'
@@ -62,7 +61,7 @@ export class LineRouter {
     this.#options = options
   }
 
-  /** Passes a record to the sender. Returns the reason if the line is rejected, or a promise of that if it names a partition. */
+  /** Passes a record to the sender. Returns the reason if the line is rejected, or a promise of that for the first record of a higher partition. */
   send(line: InputLine, given: LineRecord): string | undefined | Promise<string | undefined> {
     const { isCopy, key = null, value, headers, timestampMs } = given
     const route = routeOf(given, this.#options)
@@ -71,26 +70,20 @@ export class LineRouter {
     if (isCopy !== true) this.#checkTimestamp(line, timestampMs)
     const record = { topic, key, value, ...(headers && { headers }), ...(timestampMs !== undefined && { timestampMs }) }
     if (wanted === undefined) return void this.#sender.send(line, record)
-    return this.#sendTo(line, { partition: wanted, ...record }).then((exists) => {
-      if (exists) return undefined
-      if (isRequired) return missingPartition(topic, wanted)
-      this.#noteMissing(topic, wanted)
-      return void this.#sender.send(line, record)
+    const placed = { partition: wanted, ...record }
+    const sendElsewhere = (): string | undefined =>
+      isRequired ? missingPartition(topic, wanted) : void this.#sender.send(line, record)
+    const bounds = this.#bounds.getOrInsertComputed(topic, () => ({ highestFound: 0, lowestMissing: Infinity }))
+    if (wanted <= bounds.highestFound) return void this.#sender.send(line, placed)
+    if (wanted >= bounds.lowestMissing) return sendElsewhere()
+    return this.#sender.sendIfPartitionExists(line, placed).then((exists) => {
+      if (exists) {
+        bounds.highestFound = wanted
+        return undefined
+      }
+      if (!isRequired) this.#noteMissing(bounds, topic, wanted)
+      return sendElsewhere()
     })
-  }
-
-  /** Resolves with false if the partition does not exist. Only the first record of a higher partition is waited for. */
-  async #sendTo(line: InputLine, record: ProducerRecord & { readonly partition: number }): Promise<boolean> {
-    const { topic, partition } = record
-    const bounds = this.#bounds.getOrInsertComputed(topic, () => ({
-      highestFound: 0,
-      lowestMissing: Number.POSITIVE_INFINITY,
-    }))
-    if (partition >= bounds.lowestMissing) return false
-    if (partition <= bounds.highestFound) this.#sender.send(line, record)
-    else if (await this.#sender.sendIfPartitionExists(line, record)) bounds.highestFound = partition
-    else return false
-    return true
   }
 
   /** Ten digits are a recent time in seconds. As milliseconds they are in 1970, so retention deletes the record at its next check. */
@@ -102,8 +95,7 @@ export class LineRouter {
     )
   }
 
-  #noteMissing(topic: string, partition: number): void {
-    const bounds = this.#bounds.get(topic)!
+  #noteMissing(bounds: PartitionBounds, topic: string, partition: number): void {
     if (bounds.lowestMissing === Number.POSITIVE_INFINITY) {
       sayFailure(
         `${topic} has no partition ${partition}, so records of missing partitions are placed by their keys; --repartition does that for all records`,
