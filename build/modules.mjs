@@ -33,6 +33,7 @@ const PROGRAMS = [
   'course/checker/checker-process.js',
   'course/checker/checker-thread.js',
   'course/checker/watchdog.js',
+  'course/exam/paper-worker.js',
   'lab/node/grade/grading-worker.js',
   'properties/runner/worker.js',
   'real/decompression/worker.js',

@@ -3,8 +3,6 @@
 import { randomInt } from 'node:crypto'
 import { lstatSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { setImmediate } from 'node:timers/promises'
-import { nodeHost } from '../../campaign/node-host.ts'
 import { readLabPage } from '../../campaign/report/lab-file.ts'
 import { emptyAnswersCsv } from '../../course/exam/answers.ts'
 import { canvasZip } from '../../course/exam/canvas.ts'
@@ -125,13 +123,11 @@ async function drawWithProgress(plan: ExamPlan, language: Language): Promise<Exa
     display.stop()
     process.exit(ExitCode.interrupted)
   })
-  const onPaper = (number: number) => {
-    done = number
+  const onProgress = (papers: number) => {
+    done = papers
     display.update(done)
-    // Drawing never waits, so the display's timer would not run.
-    return setImmediate()
   }
-  return await drawExam(plan, nodeHost(), onPaper).finally(() => display.stop())
+  return await drawExam(plan, onProgress).finally(() => display.stop())
 }
 
 function planOf({ weeks: numbers, students, seed = randomInt(SEED_MIN, 2 ** 48), ...asked }: ExamOptions): ExamPlan {

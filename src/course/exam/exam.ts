@@ -6,13 +6,14 @@
  */
 
 import { createHmac } from 'node:crypto'
-import { type DrawnQuestion, drawQuestion } from '../../lab/quiz/draw-question.ts'
+import { mapInThreads } from '../../campaign/workers/map-in-threads.ts'
+import type { DrawnQuestion } from '../../lab/quiz/draw-question.ts'
 import type { Kind } from '../../lab/quiz/kind.ts'
 import { chooserOf } from '../../lab/quiz/question-lesson.ts'
 import type { Week } from '../../lab/quiz/table.ts'
 import type { Chooser } from '../../sim/draws/chooser.ts'
-import type { Host } from '../../sim/loop/host.ts'
 import { type OpenQuestion, openQuestions } from './open-questions.ts'
+import { drawPaper } from './paper-worker.ts'
 
 export interface ExamPlan {
   readonly seed: number
@@ -40,7 +41,7 @@ export interface Exam {
 }
 
 /** A paper does not depend on the number of students, so more can be added later. */
-export async function drawExam(plan: ExamPlan, host: Host, onPaper?: (number: number) => Promise<void>): Promise<Exam> {
+export async function drawExam(plan: ExamPlan, onProgress?: (papers: number) => void): Promise<Exam> {
   const digest = (purpose: string) => createHmac('sha256', String(plan.seed)).update(purpose).digest()
   const seedFor = (purpose: string): number => digest(purpose).readUIntBE(0, 6)
   const kinds = spreadOver(
@@ -53,14 +54,18 @@ export async function drawExam(plan: ExamPlan, host: Host, onPaper?: (number: nu
     plan.open,
     chooserOf(seedFor('open')),
   )
-  const papers: Paper[] = []
-  for (let number = 1; number <= plan.students; number++) {
-    const questions: DrawnQuestion[] = []
-    for (const kind of chooserOf(seedFor(`order ${number}`)).shuffled('order', kinds))
-      questions.push(await drawQuestion(kind, seedFor(`${kind.id} ${number}`), host))
-    papers.push({ number, questions })
-    await onPaper?.(number)
-  }
+  const orders = Array.from({ length: plan.students }, (_, at) =>
+    chooserOf(seedFor(`order ${at + 1}`)).shuffled('order', kinds),
+  )
+  const drawn = await mapInThreads(
+    orders.map((order, at) => order.map(({ id }) => ({ kindId: id, seed: seedFor(`${id} ${at + 1}`) }))),
+    { module: new URL('./paper-worker.js', import.meta.url), name: 'drawPaper', run: drawPaper },
+    onProgress,
+  )
+  const papers = orders.map((order, at) => ({
+    number: at + 1,
+    questions: order.map((kind, place) => ({ kind, ...drawn[at]![place]! })),
+  }))
   const choice = [...kinds, ...open].map(({ id }) => id).join()
   return { code: digest(`code ${choice}`).toString('hex', 0, 3).toUpperCase(), kinds, papers, open }
 }

@@ -3,7 +3,6 @@
 import { type FileEntry, TextWriter, Uint8ArrayReader, ZipReader } from '@zip.js/zip.js'
 import { XmlDocument, type XmlNode } from 'libxml2-wasm'
 import { beforeAll, expect, onTestFinished, test } from 'vitest'
-import { nodeHost } from '../../../src/campaign/node-host.ts'
 import { canvasZip } from '../../../src/course/exam/canvas.ts'
 import { drawExam, type Exam, type ExamPlan, variantsOf } from '../../../src/course/exam/exam.ts'
 import { moodleXml } from '../../../src/course/exam/moodle.ts'
@@ -16,7 +15,7 @@ const quickWeeks = weeks
   .slice(3, 6)
   .map((week) => ({ ...week, kinds: week.kinds.filter((kind) => 'pose' in kind && !kind.hasFewAnswers) }))
 const plan: ExamPlan = { seed: 11, weeks: quickWeeks, students: 5, questions: 4, open: 2 }
-const draw = (change: Partial<ExamPlan>) => drawExam({ ...plan, ...change }, nodeHost())
+const draw = (change: Partial<ExamPlan>) => drawExam({ ...plan, ...change })
 
 let exam: Exam
 beforeAll(async () => {
