@@ -5,7 +5,7 @@
  */
 
 import type { Language } from '../../lab/bilingual.ts'
-import { matcherOf } from '../../lab/claims/claim.ts'
+import { matcherOf } from '../../lab/claims/pattern.ts'
 import { machineName } from '../../lab/explanations/explanation.ts'
 import { drawDialogue } from '../../lab/figures/drawing/dialogue.ts'
 import { Sheet } from '../../lab/figures/drawing/sheet.ts'

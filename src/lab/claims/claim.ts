@@ -10,18 +10,23 @@
  *   rises: Consumer lag   falls: …               a metric, from the first moment to the last
  *   steady: Acknowledged                         a metric, at each moment
  *
- * A pattern matches whole words and numbers anywhere in an event's sentence or a label, and `*` stands for any text. Only the
- * played interval counts, and a metric counts only if it is on the screen. A claim that fails says what the run does show.
+ * `pattern.ts` matches the words. Only the played interval counts, and a metric counts only if it is on the screen. A claim that
+ * fails says what the run does show. A claim that something is absent is refused if its form alone would make it hold.
  */
 
 import type { Metric } from '../metrics/table.ts'
+import { matcherOf, mentionOf } from './pattern.ts'
 import { type Played, type SeenEvent, View } from './view.ts'
 
 /** Returns what the run shows instead, or undefined if the claim holds. */
 type Check = (what: string, view: View) => string | undefined
 
 const CLAIM = /^(?:(\d+) events?|([a-z ]+)):\s*(\S.*)$/
-const COMPARISON = /^(.+?) (=|<=?|>=?) (-?\d+(?:\.\d+)?)$/
+const COMPARISON = /^(.+?)\s*(=|<=?|>=?)\s*(-?\d+(?:\.\d+)?)$/
+const SIGN = /[=<>≠≤≥]/
+/** Editors replace three dots by one character. */
+const THEN = /\s*\.\.\.\s*|\s+…\s+/
+const NO_TIME = 'no time passes in this picture; claim it in a scene whose "until" is after its "at"'
 const LINES_MAX = 40
 
 /** Returns a message for each claim that is malformed or does not hold. */
@@ -53,20 +58,9 @@ export function describePlayed(played: Played): string {
   ].join('\n')
 }
 
-/** Whether the text contains the pattern's words. */
-export function matcherOf(pattern: string): (text: string) => boolean {
-  const parts = pattern.trim().split('*')
-  // `broker 1` must not match `broker 12`, but a pattern may begin or end with punctuation.
-  const before = /^\w/.test(parts[0]!) ? '\\b' : ''
-  const after = /\w$/.test(parts.at(-1)!) ? '\\b' : ''
-  const source = parts.map((part) => part.replace(/[^\w\s]/g, (sign) => (sign < '\x7f' ? `\\${sign}` : sign)))
-  const expression = new RegExp(`${before}${source.join('.*')}${after}`, 'i')
-  return (text) => expression.test(text)
-}
-
 const eventsInOrder: Check = (what, { events }) => {
   let next = 0
-  for (const pattern of what.split(' ... ')) {
+  for (const pattern of what.split(THEN)) {
     const matches = matcherOf(pattern)
     const found = events.findIndex(({ text }, index) => index >= next && matches(text))
     if (found < 0) return `no ${next > 0 ? 'later ' : ''}event has "${pattern}". The events are:${listOfEvents(events)}`
@@ -76,8 +70,10 @@ const eventsInOrder: Check = (what, { events }) => {
 }
 
 function eventCount(count: number): Check {
-  return (what, { events }) => {
-    const matches = matcherOf(what)
+  return (what, { events, momentsUs }) => {
+    if (THEN.test(what)) return 'only "event:" takes several events; write a claim for each'
+    if (momentsUs.length === 1) return NO_TIME
+    const matches = mentionOf(what)
     const found = events.filter(({ text }) => matches(text))
     if (found.length === count) return undefined
     return found.length === 0
@@ -104,9 +100,13 @@ function atMoments(pick: (all: readonly number[]) => readonly number[], needs: '
         ),
       )(name, view)
     }
-    // A label may look like a comparison, but a misspelt metric must not pass as a label that never appears.
-    if (name !== undefined && needs === 'none') return noSuchMetric(view)
-    const matches = matcherOf(what)
+    if (needs === 'none') {
+      // A label may look like a comparison, but a misspelt comparison must not pass as a label that never appears.
+      if (SIGN.test(what) || metricNamed(what, view) !== undefined)
+        return `compare a metric with a number, by =, <, >, <= or >=; ${noSuchMetric(view)}`
+      if (what.includes('...')) return 'only "event:" takes "..."; write a claim for each label, or * for any text'
+    }
+    const matches = needs === 'none' ? mentionOf(what) : matcherOf(what)
     return judge(
       (atUs) => view.textsAt(atUs).some(matches),
       (times) => `${name === undefined ? '' : `${noSuchMetric(view)}; `}the labels are:${listOfLabels(view, times)}`,
@@ -125,6 +125,7 @@ function ofMetric(check: (valueAt: (atUs: number) => number, view: View) => stri
 
 function trend(holds: (values: readonly number[]) => boolean): Check {
   return ofMetric((valueAt, { momentsUs }) => {
+    if (momentsUs.length === 1) return NO_TIME
     const values = momentsUs.map(valueAt).filter((value, index, all) => value !== all[index - 1])
     return holds(values) ? undefined : `its values are ${values.join(', ')}`
   })

@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest'
 import { nodeHost } from '../../../../src/campaign/node-host.ts'
 import { describePlayed, unmetClaims } from '../../../../src/lab/claims/claim.ts'
+import { matcherOf, mentionOf } from '../../../../src/lab/claims/pattern.ts'
 import { SceneRun } from '../../../../src/lab/running/scene-run.ts'
 import { addressOfText } from '../../../../src/lab/sharing/address.ts'
 import { seedOf } from '../../../../src/lab/sharing/student.ts'
@@ -17,6 +18,8 @@ test.for([
   '1 event: is ready',
   'no event: Broker 2',
   'first: Lost records = 0',
+  'never: Duplicates>0',
+  'event: has lost … is ready',
   'last: lost records >= 1',
   'last: * acknowledged, but lost',
   'sometime: acknowledged, but lost',
@@ -38,6 +41,12 @@ test.for([
   ['always: Lost records = 0', /it is [1-9]/],
   ['never: acknowledged, but lost', /the labels are/],
   ['never: Lost recordz > 0', /metrics are .*"Lost records"/],
+  ['never: Lost records>0', /it is [1-9]/],
+  ['never: Lost records != 0', /compare a metric with a number/],
+  ['never: Lost records ≥ 1', /compare a metric with a number/],
+  ['never: Lost records', /compare a metric with a number/],
+  ['never: acknowledged ... lost', /only "event:" takes/],
+  ['no event: has lost ... is ready', /only "event:" takes/],
   ['sometime: Duplicates > 0', /it is 0$/],
   ['falls: Lost records', /its values are 0, [1-9]/],
   ['steady: Lost records', /its values are 0, [1-9]/],
@@ -51,6 +60,30 @@ test('what happens outside the played interval, or is not on the screen, does no
   expect(messageOf('event: has lost', { untilMs: 4400 })).toMatch(/no event has/)
   expect(messageOf('event: has lost', { fromMs: 6900 })).toMatch(/no event has/)
   expect(messageOf('rises: Lost records', { showsMetrics: false })).toMatch(/add show=metrics/)
+})
+
+test.for(['no event: loses power', 'steady: Lost records'])('"%s" is refused for a still picture', (claim) => {
+  expect(messageOf(claim, { fromMs: 7000 })).toMatch(/no time passes/)
+})
+
+test.for([
+  ['group at 4', 'consumer group at\u00a04', true],
+  ['has  lost 31-47', 'Broker 1 has lost 31–47.', true],
+  ['shop -> Broker 1', 'shop → Broker 1 drops', true],
+  [`"orders" isn't`, '“orders” isn’t', true],
+  ['a.b (c)', 'a.b (c)', true],
+  ['a.b', 'axb', false],
+  ['5 s', '2.5 s', false],
+  ['lag 2', 'lag 2.5', false],
+  ['1 behind', 'is -1 behind', false],
+] as const)('%j in %j is %s', ([pattern, text, expected]) => {
+  expect(matcherOf(pattern)(text)).toBe(expected)
+})
+
+test('an offset within a range refutes a claim that it is absent', () => {
+  const texts = ['processes 28–30.', 'processes 27–29.', 'processes 30–31.']
+  expect(texts.map(mentionOf('processes 29'))).toEqual([true, true, false])
+  expect(messageOf('no event: has lost 7')).toMatch(/1 event\(s\) have that/)
 })
 
 test('a writer can list what a scene shows', () => {
