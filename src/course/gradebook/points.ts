@@ -59,8 +59,16 @@ export function pointsIn(path: string, content: TableContent, name: string): Res
   const refusal = (problem: string) => new InvalidPaths(`${path}: ${problem}`)
   if (other !== undefined) throw refusal(`"${heading}" and "${table.header[other]}" both fit ${name}; rename one`)
   if (table.isCutOff) throw refusal('it ends within its last row, so points may be missing; copy it again')
-  const maximumRows = table.rows.filter(({ cells }) => cells.some((cell) => MAXIMUM_ROW.test(keyOf(cell))))
-  const rows = studentRows(path, table).filter(
+  const listed = studentRows(path, table)
+  // Max is also a first name and a user name, so a row that has any other name or id is a student's.
+  const isMaximum = (cell: string) => MAXIMUM_ROW.test(keyOf(cell))
+  const named = listed.filter(({ student: { name, number, login, email } }) =>
+    [name, number, login, email].some((text) => keyOf(text) !== '' && !isMaximum(text)),
+  )
+  const maximumRows = table.rows.filter(
+    ({ number, cells }) => cells.some(isMaximum) && named.every((row) => row.number !== number),
+  )
+  const rows = listed.filter(
     ({ number, student }) => !isSummary(student) && maximumRows.every((row) => row.number !== number),
   )
   const filled = rows.map(({ cells }) => cells[column]!).filter((text) => !ABSENT.test(text))

@@ -45,6 +45,12 @@ test.for([
   expect(() => totalsOf(text)).toThrow(message)
 })
 
+test('a student named Max is not the maximum', () => {
+  const table = 'first name,last name,number,Quiz/20\nMax,Planck,1,20\n'
+  expect(pointsIn('points.csv', table, 'quiz')!.rows).toMatchObject([{ name: 'Max Planck' }])
+  expect(() => pointsIn('points.csv', table.replace('/20', ''), 'quiz')).toThrow('needs one maximum')
+})
+
 test("a workbook's cells keep their meaning, and its hidden sheet is left out", async () => {
   const path = fileURLToPath(new URL('../../../support/fixtures/tables/formats.xlsx', import.meta.url))
   const row = ['Ada', '85%', '7.25', '=3+4', 'the date 2027-01-03', '1.23412E+19']
