@@ -22,7 +22,7 @@ export interface Answers {
   readonly place: string
   /** From 1. */
   readonly paper: number
-  /** Whether the lecturer has confirmed the paper's number, with a `!` after it. */
+  /** Whether the lecturer has confirmed the row, with a `!` after the paper's number. */
   readonly isConfirmed: boolean
   /** For each multiple-choice question: a letter, `BLANK` or `SEVERAL`. */
   readonly marks: readonly string[]
@@ -77,7 +77,9 @@ export function answersIn(path: string, content: TableContent, keys: Keys): { ro
   const rows = studentRows(path, table).flatMap(({ number, cells, student }) => {
     const cell = (column: number) => (cells[column] ?? '').normalize('NFKC').toUpperCase()
     const typed = { paper: paper < 0 ? '1' : cell(paper), string: cell(string), questions: questions.map(cell) }
-    if (isSummary(student) || [typed.string, ...typed.questions].every((text) => ABSENT.test(text))) return []
+    // A row with a paper is a student's, also if the name is Max.
+    if (isSummary(student) && !/\d/.test(cell(paper))) return []
+    if ([typed.string, ...typed.questions].every((text) => ABSENT.test(text))) return []
     const place = `${path}, row ${number}`
     const read = answersOf(typed, keys)
     const isNamed = [student.name, student.number, student.login, student.email].some(Boolean)

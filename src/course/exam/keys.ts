@@ -38,6 +38,11 @@ const PAGE_BYTES_MAX = 128 * 2 ** 20
 export const isExamFolder = (path: string): boolean =>
   [KEYS_TABLE, KEYS_PAGE, SEED_FILE].filter((name) => existsSync(join(path, name))).length > 1
 
+/** `marks` has at least as many as `keys`, in the same order. */
+export function countRight(marks: readonly string[], keys: readonly Key[]): number {
+  return keys.filter(({ accepted }, index) => accepted.includes(marks[index]!)).length
+}
+
 /** @throws {FileError | InvalidPaths} */
 export async function readKeys(folder: string): Promise<Keys> {
   const pagePath = join(folder, KEYS_PAGE)
@@ -55,13 +60,20 @@ export async function readKeys(folder: string): Promise<Keys> {
   let correctedCount = 0
   const papers = printed.map((keys, paper) => {
     const cells = table.rows.find(({ cells: [number] }) => Number(number) === paper + 1)?.cells ?? []
-    return keys.map((key, index) => {
+    const corrected = keys.map((key, index) => {
       const accepted = cells[index + 1]?.toUpperCase() ?? ''
       if (!/^[A-D]+$/.test(accepted))
         throw new InvalidPaths(`${tablePath}: question ${index + 1} of paper ${paper + 1} needs letters from A to D`)
       if (accepted !== key.accepted) correctedCount++
       return { ...key, accepted }
     })
+    // A correction concerns a few questions, but another paper's key has other letters for three quarters of them.
+    const replaced = keys.filter(({ accepted }, index) => !corrected[index]!.accepted.includes(accepted)).length
+    if (replaced > Math.max(2, count / 2))
+      throw new InvalidPaths(
+        `${tablePath} has other letters than ${KEYS_PAGE} for ${replaced} of the ${count} questions of paper ${paper + 1}, so one of them is of another exam or out of order; ${ADVICE}`,
+      )
+    return corrected
   })
   const open = [...guides!.matchAll(/\((\d+)(?: points|점)\)<\/h2>/g)].map(([, points]) => Number(points))
   return { papers, open, correctedCount }

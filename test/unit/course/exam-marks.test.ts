@@ -53,6 +53,7 @@ test.for([
   `중간고사\n\n시험지 번호,학생명,${Array.from({ length: 11 }, (_, index) => `${index + 1}번`)}\n1번,김민지,1,2,3,4,1,2,3,1,,*,2.5점`,
   `${STRING}1,7,Ada,abcda bca-(ab),2.5`,
   `${STRING}1,7,Ada,12341231.*,2.5`,
+  `${STRING}1,,Max,12341231.*,2.5\n,,Average,,2.5`,
   `${STRING}1,7,Ada,"A,B,C,D,A,B,C,A,,AB",2.5`,
   `${STRING}1,7,Ada,A B C D A B C A - AB,2.5\n2,8,Absent,,\n3,,,,`,
 ])('%j has seven right choices, a wrong one, none and two', async (table) => {
@@ -72,6 +73,8 @@ test.for([
   [`${STRING}4,7,Ada,ABCDABCDAB,1`, 'from 1 to 3'],
   [`${STRING}2,7,Ada,ABCDABCDAA,1`, 'has 0 right on paper 2, but 9 on paper 1'],
   [`${STRING}1,7,Ada,ABCDABCDAB,1\n1,8,Bob,AAAAABBBBB,1`, 'row 3 has paper 1, as'],
+  [`${STRING}1,7,Ada,ACDABCDAB-,1`, '0 right from question 2 on, but 8 if each answer is for the next question'],
+  [`${STRING}1,7,Ada,ABBCDABCDA,1`, 'if each answer is for the previous question'],
   [`${STRING}1,007,Ada,ABCDABCDAB,1\n2,7,,CDABCDABCD,1`, 'row 3 has the same student'],
   [STRING + [1, 2, 3, 4].map((id) => `1,${id},,${KEYS[0]},${id + 1}`).join('\n'), 'have 1 problem(s)'],
   [`${STRING}1,,,ABCDABCDAB,1`, 'but no student'],
@@ -102,6 +105,23 @@ test('all tables of answers count, and so does a corrected key', async () => {
   }
   const marked = await mark(emptyAnswersCsv(exam, 'en'), others)
   expect(marked).toMatchObject({ pointsMax: 14, rows: [{ points: 10 }], keys: { correctedCount: 1 } })
+})
+
+test("another exam's keys are refused", async () => {
+  const others = {
+    'keys.csv': keysCsv({
+      ...exam,
+      papers: exam.papers.map((paper) => ({ ...exam.papers[0]!, number: paper.number })),
+    }),
+  }
+  await expect(mark(`${STRING}2,7,Ada,AAAAABBBBB,1`, others)).rejects.toThrow('10 of the 10 questions of paper 2')
+})
+
+test("another exam's answers are refused, unless their rows are confirmed", async () => {
+  const table = (paper: string) =>
+    STRING + Array.from({ length: 10 }, (_, id) => `${paper},${id + 1},,AAAAACCCCC,0`).join('\n')
+  await expect(mark(table('1'))).rejects.toThrow('30 right of 100 answers')
+  expect(await pointsOf(table('1!'))).toEqual(Array(10).fill(3))
 })
 
 test('keys that are cut short are refused', async () => {
