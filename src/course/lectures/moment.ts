@@ -56,8 +56,7 @@ export function checkClaims(rows: readonly Passage[], moment: Moment, showsMetri
 export function svgOf({ width, height, isNarrow, shapes }: Frame, isFigure: boolean, label: string): string {
   const look = `cluster${isFigure ? ' figure' : ''}${isNarrow ? ' narrow' : ''}`
   const opening = `<svg class="${look}" viewBox="0 0 ${rounded(width)} ${rounded(height)}" role="img" aria-label="${escapeHtml(label)}">`
-  const still = shapes.filter(({ key }) => key !== 'footer pace')
-  return `${opening}${still.map((shape) => markupOf(shape)).join('')}</svg>`
+  return `${opening}${shapes.map((shape) => markupOf(shape)).join('')}</svg>`
 }
 
 /** `timesUs` has no time, one, or the ends of a period. */

@@ -83,7 +83,13 @@ function picturesOf({ cue, run, atUs }: Moment, sizes: readonly Size[], language
   const film = filmOf(subjectOfScene(run))
   const frames = sizes.map((size) =>
     figureAt === undefined
-      ? frameOf(film, atUs, { ...size, language, isPresented: true, hasLargeLabels: cue.hasLargeLabels })
+      ? frameOf(film, atUs, {
+          ...size,
+          language,
+          isPresented: true,
+          isPrinted: true,
+          hasLargeLabels: cue.hasLargeLabels,
+        })
       : figureFrame(figureAt(run, atUs, size.width === NARROW), { ...size, language, moment: { film, atUs } }),
   )
   return frames.map((frame) => svgOf(frame, figureAt !== undefined, title[language])).join('')
@@ -121,7 +127,9 @@ function tableHtml(moments: readonly Moment[], language: Language): string {
   const { metrics } = cue.address.lesson
   const head = metrics.map(({ name }) => `<th>${escapeHtml(name[language])}</th>`).join('')
   const rows = moments.map((moment) => {
-    const cells = metrics.map((metric) => `<td>${valueHtml(metric, moment)}</td>`).join('')
+    const cells = metrics
+      .map((metric) => `<td data-name="${escapeHtml(metric.name[language])}">${valueHtml(metric, moment)}</td>`)
+      .join('')
     return `<tr><th>${labLink(moment.cue, moment.cue.label)}</th>${cells}</tr>`
   })
   const source = sourceOf(cue, moments.every((each) => each.atUs === atUs) ? [atUs] : [], language)

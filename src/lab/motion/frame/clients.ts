@@ -4,7 +4,7 @@ import { countWhile } from '../../../world/binary-search.ts'
 import { ownedBy } from '../../recording/owners.ts'
 import { type Condition, lastStep } from '../film/condition.ts'
 import { indexOf, type Machine, type MachineRole } from '../film/subject.ts'
-import { type Box, centreOf, clamp, fitting, glyph, rect, type Shape, text, widthOf } from '../shape.ts'
+import { type Box, centreOf, fitting, glyph, rect, type Shape, text, widthOf } from '../shape.ts'
 import { type Dot, dotAt, dotOfRecord, dotShapes } from './dots.ts'
 import type { Card } from './layout.ts'
 import { machineShape, problemOf, sessionBar, sessionWords, statusLook } from './nodes.ts'
@@ -13,8 +13,6 @@ import type { Shot } from './shot.ts'
 
 const RADIUS = 11
 const PITCH = 25
-/** Playing time. */
-const BUBBLE_US = 3_000_000
 
 const roleWords: Readonly<Partial<Record<MachineRole, readonly [en: string, ko: string]>>> = {
   producer: ['producer', '프로듀서'],
@@ -110,34 +108,6 @@ export function cardShapes(shot: Shot, card: Card, condition: Condition): readon
       tray,
       machine.role === 'producer' ? heldBy(shot, machine) : readBy(shot, machine, Math.floor(tray.width / PITCH)),
     ),
-  ]
-}
-
-/** What an application has just reported, in a bubble above its card. */
-export function bubbleShapes(shot: Shot, { machine, box }: Card): readonly Shape[] {
-  const news = lastStep(shot.film, machine, 'app', shot.atUs)
-  if (news === undefined || shot.sinceUs(news.atUs) > BUBBLE_US) return []
-  const { says, tone } = news.change
-  const words = fitting([says[shot.options.language]], shot.layout.width - 40)
-  const width = widthOf(words) + 20
-  const { x } = centreOf(box)
-  const isAbove = box.y >= 36
-  const bubble = {
-    x: clamp(x - width / 2, 4, shot.layout.width - width - 4),
-    y: isAbove ? box.y - 34 : box.y + box.height + 6,
-    width,
-    height: 28,
-  }
-  const key = `bubble ${machine.name}`
-  return [
-    rect(key, `bubble ${tone}`, bubble, 10),
-    glyph(
-      `${key} tip`,
-      `bubble ${tone}`,
-      { x, y: isAbove ? box.y - 7 : bubble.y + 1 },
-      isAbove ? 'M-7 0l7 8 7-8z' : 'M-7 0l7-8 7 8z',
-    ),
-    text(`${key} words`, 'countdown-words middle plain passing', centreOf(bubble), words),
   ]
 }
 

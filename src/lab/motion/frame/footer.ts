@@ -4,6 +4,7 @@ import type { Batch } from '../../recording/change.ts'
 import { leadingReplica } from '../../recording/picture.ts'
 import type { Located } from '../film/partition-history.ts'
 import { circle, glyph, type Point, rect, type Shape, text, widthOf } from '../shape.ts'
+import { areaUnder, type Bubble } from './bubbles.ts'
 import { TWO_LINES_HEIGHT } from './cluster-column.ts'
 import { CHECK, type Dot, dotAt, dotShapes } from './dots.ts'
 import { CARET } from './records.ts'
@@ -24,8 +25,13 @@ const PITCH = 25
 const GHOSTS_MAX = 6
 const SPACING = 10
 
-/** `drawn` are the other shapes of the frame. */
-export function footerShapes(shot: Shot, lost: readonly Located[], drawn: readonly Shape[]): readonly Shape[] {
+/** `drawn` are the other shapes of the frame. The line ends before a bubble that reaches into it. */
+export function footerShapes(
+  shot: Shot,
+  anomalies: readonly Entry[],
+  drawn: readonly Shape[],
+  bubbles: readonly Bubble[],
+): readonly Shape[] {
   const {
     layout: { footer },
     film: {
@@ -36,7 +42,10 @@ export function footerShapes(shot: Shot, lost: readonly Located[], drawn: readon
   if (!shot.shows('legend')) return []
   const y = footer.y + footer.height / 2
   let x = footer.x
-  let end = footer.x + footer.width
+  let end = Math.min(
+    footer.x + footer.width,
+    ...bubbles.flatMap(({ box }) => (areaUnder(box, [footer]) > 0 ? box.x - SPACING : [])),
+  )
   const place = ({ key, words, isBad, slots, draw }: Entry): readonly Shape[] => {
     const left = x
     const wordsX = x + slots * PITCH + (isBad ? 9 : 3)
@@ -48,16 +57,19 @@ export function footerShapes(shot: Shot, lost: readonly Located[], drawn: readon
       text(`footer ${key}`, isBad ? 'bad name' : 'quiet', { x: wordsX, y }, words),
     ]
   }
-  const shapes = anomaliesOf(shot, lost).flatMap(place)
+  const shapes = anomalies.flatMap(place)
   const pace = t(`slow motion up to ${factor}×`, `최대 ${factor}배 느리게 재생`)
-  if (factor > 1 && x + widthOf(pace) <= end) {
+  // A narrow line has no room for both the speed and the value of the high watermark.
+  const hasPace = factor > 1 && !shot.options.isPrinted && !(shot.layout.isNarrow && hiddenWatermarkOf(shot) !== '')
+  if (hasPace && x + widthOf(pace) <= end) {
     shapes.push(text('footer pace', 'quiet right', { x: end, y }, pace))
     end -= widthOf(pace)
   }
   return [...shapes, ...legendOf(shot, drawn).flatMap(place)]
 }
 
-function anomaliesOf({ film, atUs, t, layout }: Shot, lost: readonly Located[]): readonly Entry[] {
+/** The records that went wrong. */
+export function anomaliesOf({ film, atUs, t, layout }: Shot, lost: readonly Located[]): readonly Entry[] {
   const repeated = film.readings.filter((each) => each.isRepeated && each.atUs <= atUs)
   const skipped = film.readings.filter(
     ({ interruptedUs, repeatedUs = Number.POSITIVE_INFINITY, partition, reader, offset }) => {

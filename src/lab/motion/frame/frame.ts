@@ -6,8 +6,9 @@
 import { conditionOf } from '../film/condition.ts'
 import type { Film } from '../film/film.ts'
 import type { Shape } from '../shape.ts'
-import { bubbleShapes, cardShapes, groupShapes } from './clients.ts'
-import { footerShapes } from './footer.ts'
+import { bubbleOf } from './bubbles.ts'
+import { cardShapes, groupShapes } from './clients.ts'
+import { anomaliesOf, footerShapes } from './footer.ts'
 import type { Size } from './layout.ts'
 import { clusterShapes, countdownShapes, nodeShapes, topicShapes } from './nodes.ts'
 import { rowShapes } from './rows.ts'
@@ -45,13 +46,15 @@ export function frameOf(film: Film, atUs: number, options: FrameOptions): Frame 
       .filter(({ machine }) => machine.role !== 'producer')
       .flatMap((card) => cardShapes(shot, card, conditions.get(card.machine.id)!)),
   ]
+  const anomalies = anomaliesOf(shot, lost)
+  const bubbles = cards.flatMap((card) => bubbleOf(shot, card, anomalies.length > 0 ? [shot.layout.footer] : []) ?? [])
   const shapes = [
     ...still,
-    ...footerShapes(shot, lost, still),
+    ...footerShapes(shot, anomalies, still, bubbles),
     ...nodes.flatMap((place) => countdownShapes(shot, place, conditions.get(place.machine.id)!)),
     ...(shot.shows('partitions') ? [...leaderMoveShapes(shot), ...ownerMoveShapes(shot)] : []),
     ...trafficShapes(shot),
-    ...cards.flatMap((card) => bubbleShapes(shot, card)),
+    ...bubbles.flatMap((bubble) => bubble.shapes),
   ]
   return { width, height, isNarrow, shapes }
 }

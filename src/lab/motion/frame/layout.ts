@@ -43,6 +43,7 @@ export interface Layout extends ClusterPlaces, Size {
     readonly name: string
     readonly cluster: string
     readonly box: Box
+    readonly titleHeight: number
     readonly hasTwoLines: boolean
   }[]
   readonly footer: Box
@@ -215,6 +216,7 @@ function stacked(
         name: bunch.group,
         cluster: bunch.members[0]!.cluster,
         box: { ...first, y, height },
+        titleHeight: top,
         hasTwoLines: first.height === CARD_HEIGHTS[0],
       })
     for (const [index, machine] of bunch.members.entries()) {

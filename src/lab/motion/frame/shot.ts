@@ -11,6 +11,8 @@ import { type Card, type Layout, layoutOf, type Size } from './layout.ts'
 export interface FrameOptions extends PictureOptions, Size {
   /** For `prefers-reduced-motion`: shapes appear and disappear, but do not move. */
   readonly isStill?: boolean
+  /** For a picture that never plays, and so has no playing speed. */
+  readonly isPrinted?: boolean
 }
 
 /** Playing time. */
