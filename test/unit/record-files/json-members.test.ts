@@ -8,7 +8,7 @@ const tricky = fc.string({ unit: fc.constantFrom('\\', '"', ',', ':', '{', '}', 
 
 test('names and values come back whole, whatever quotes, backslashes and brackets they have', () => {
   const values = fc.oneof(tricky, fc.array(tricky), fc.dictionary(tricky, tricky), fc.jsonValue({ maxDepth: 1 }))
-  fc.assert(
+  return fc.assert(
     fc.property(fc.dictionary(tricky, values), fc.constantFrom('', ' ', '\t'), (object, indent) => {
       const text = JSON.stringify(object, undefined, indent)
       const members = jsonMembers(text).map(({ name, source }) => [name, JSON.parse(source)])
