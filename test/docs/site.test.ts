@@ -61,9 +61,9 @@ test('the search gets the text of each section and the options that it defines, 
 })
 
 test('a dead link, a dead anchor, a missing base and a foreign script are noticed', () => {
-  const right = '<a id="a" href="./#a"><a href="https://a.example">'
-  const wrong = '<a href="b.html"><a href="#b"><a href="/"><script src="//b.example"></script>'
+  const right = '<a id="a" href="./#a"><a href="https://a.example"><a href="#/2"><a href="./#lesson=log">'
+  const wrong = '<a href="b.html#/2"><a href="#b"><a href="/"><script src="//b.example"></script>'
   expect(brokenLinks(new Map([['/x/index.html', right + wrong]]))).toEqual(
-    ['b.html', '#b', '/', '//b.example'].map((link) => `/x/index.html → ${link}`),
+    ['b.html#/2', '#b', '/', '//b.example'].map((link) => `/x/index.html → ${link}`),
   )
 })

@@ -90,7 +90,7 @@ async function checkPage(path: string): Promise<void> {
     .filter(({ pathname }) => new RegExp('^${BASE}(lab|reports/.*/)').test(pathname))
     .map(({ href }) => 'the router would answer "page not found" for ' + href)`)
   const language = await page.read<string>('document.documentElement.lang')
-  const isRight = language === (path.startsWith('ko/') ? 'ko' : 'en')
+  const isRight = language === (/^ko\/|\.ko\./.test(path) ? 'ko' : 'en')
   report(path, [...(isRight ? [] : [`its language is "${language}"`]), ...routed, ...(await problemsOfPage())])
 }
 

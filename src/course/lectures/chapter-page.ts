@@ -72,7 +72,8 @@ export async function chapterPage(frame: string, slides: readonly Slide[], place
       : `<div class="answers"><h2>${words.answers[language]}</h2><ol>${answers.join('')}</ol></div>`
   const menu = menuHtml(place)
   const body = `${menu}<h1>${escapeHtml(title)}</h1><ol class="contents">${contents.join('')}</ol>${parts.join('\n')}${printed}${menu}`
-  return filled(frame, language, title, body)
+  // A keyboard can scroll a wide block only if the block takes the focus.
+  return filled(frame, language, title, body.replaceAll('<pre>', '<pre tabindex="0">'))
 }
 
 async function placedHtml(slide: Slide, index: number, context: BlockContext): Promise<string> {

@@ -1,6 +1,8 @@
 /** Follows the links of a built site, as a static host would. */
 
 const ORIGIN = 'http://site.invalid'
+/** A slide's number or a scene of the lab, which the page's script reads. */
+const ROUTE = /^#(\/\d+$|lesson=)/
 
 /**
  * Returns each dead link or anchor, and each resource that a page loads from another host. `files` has the text of every
@@ -14,7 +16,8 @@ export function brokenLinks(files: ReadonlyMap<string, string>): readonly string
         const { origin, protocol, pathname, hash } = new URL(link!, ORIGIN + path)
         if (origin !== ORIGIN) return tag !== 'a' && protocol !== 'data:'
         const target = files.get(decodeURIComponent(pathname).replace(/\/$/, '/index.html'))
-        return target === undefined || (hash !== '' && !target.includes(` id="${decodeURIComponent(hash.slice(1))}"`))
+        if (target === undefined) return true
+        return hash !== '' && !ROUTE.test(hash) && !target.includes(` id="${decodeURIComponent(hash.slice(1))}"`)
       })
       .map(([, , link]) => `${path} → ${link}`)
   })
