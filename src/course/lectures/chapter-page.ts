@@ -73,7 +73,7 @@ export async function chapterPage(frame: string, slides: readonly Slide[], place
   const menu = menuHtml(place)
   const body = `${menu}<h1>${escapeHtml(title)}</h1><ol class="contents">${contents.join('')}</ol>${parts.join('\n')}${printed}${menu}`
   // A keyboard can scroll a wide block only if the block takes the focus.
-  return filled(frame, language, title, body.replaceAll('<pre>', '<pre tabindex="0">'))
+  return filled(frame, language, title, body.replace(/<(pre|table)\b/g, '$& tabindex="0"'))
 }
 
 async function placedHtml(slide: Slide, index: number, context: BlockContext): Promise<string> {
