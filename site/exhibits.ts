@@ -13,6 +13,7 @@ export const REPORTS = [
   { en: 'A chaos campaign', ko: '카오스 캠페인', link: '/reports/chaos/index.html' },
   { en: 'The property suites', ko: '속성 기반 테스트', link: '/reports/samples/properties/index.html' },
   { en: 'A benchmark', ko: '벤치마크', link: '/reports/samples/benchmark/index.html' },
+  { en: 'Three replicas', ko: '복제본 3개', link: '/reports/samples/benchmark-replicated/index.html' },
   { en: 'A sustained load', ko: '지속 부하', link: '/reports/samples/sustained/index.html' },
 ] as const
 
