@@ -1,9 +1,10 @@
 /** End-to-end latency by load. The figures of short runs are only in the tables, because one stall decides their percentiles. */
 
+import { isDeepStrictEqual } from 'node:util'
 import type { ClusterBenchmark, LatencyResult } from '../../cluster/cluster-benchmark.ts'
 import { LATENCY_RUN_MS_MIN } from '../../cluster/settings.ts'
-import { isGeneratorLate, percentileOf } from '../results.ts'
-import { batchesOf, listed, rate, rough, withInterval } from '../units.ts'
+import { isGeneratorLate, percentileOf, scaled } from '../results.ts'
+import { batchesOf, listed, percent, rate, rough, withInterval } from '../units.ts'
 import { byTarget, onOneScale, pointOf, type Question } from './question.ts'
 
 const HOLLOW = ' At a hollow point the broker did not keep up, or the load generator was late.'
@@ -37,10 +38,10 @@ export function loadQuestion(benchmark: ClusterBenchmark): Question | undefined 
 }
 
 /** The 99th percentiles of two targets at the same rate, for the headline. Empty if they were not both measured. */
-export function fixedRateSentence({ fixedRate = [] }: ClusterBenchmark): readonly string[] {
+export function fixedRateSentence({ fixedRate = [], throughput }: ClusterBenchmark): readonly string[] {
   const [mine, theirs] = fixedRate
   if (mine === undefined || theirs === undefined) return []
-  const where = `at half of the rate of ${theirs.target} with ${batchesOf(mine.shape.batchBytes)}`
+  const where = `at ${rate(theirs.offeredPerSecond)} records per second with ${batchesOf(mine.shape.batchBytes)}${shareOfRate(theirs, throughput)}`
   const behind = fixedRate.flatMap(({ target, keptUp }) => (keptUp ? [] : target))
   if (behind.length > 0)
     return [`Latency was not compared: ${where}, ${listed(behind)} did not keep up while consumers read.`]
@@ -53,6 +54,15 @@ export function fixedRateSentence({ fixedRate = [] }: ClusterBenchmark): readonl
   return [
     `Latency ${isKnown ? `is ${way}` : 'had too few runs to be sure'}: ${where}, the 99th percentile is ${figures}${late}.`,
   ]
+}
+
+/** The load was set to half of a rate from early runs, which can be far from the mean that the report shows. */
+function shareOfRate(load: LatencyResult, throughput: ClusterBenchmark['throughput']): string {
+  const point = throughput.find(
+    ({ target, acks, shape }) => target === load.target && acks === load.acks && isDeepStrictEqual(shape, load.shape),
+  )
+  if (point === undefined) return ''
+  return ` (${percent(load.offeredPerSecond / scaled(point.produceRecords).median)} of the rate of ${load.target})`
 }
 
 function kneeClause(target: string, latency: readonly LatencyResult[]): string {

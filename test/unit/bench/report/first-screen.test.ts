@@ -83,9 +83,11 @@ test('the headline names the replicas, and compares the 99th percentiles at the 
   const finding = (...fixedRate: ReturnType<typeof at>[]) =>
     headlineParts({ ...compared(), settings: { ...usualSettings, replicas: 3 }, fixedRate })[0].join(' ')
   expect(finding(at('samsa', 20_000), at('other', 12_000))).toMatch(
-    /^With 3 replicas, samsa writes 1.50 times.* Latency is higher: .* of other with batches of 16 KiB, .* is 20 \(19–21\) ms against 12 /,
+    /^With 3 replicas, samsa writes 1.50 times.* Latency is higher: at 50 000 records per second with batches of 16 KiB \(50 % of the rate of other\), .* is 20 \(19–21\) ms against 12 /,
   )
   expect(finding(at('samsa', 8_000), at('other', 12_000))).toContain('Latency is lower')
+  const higher = [at('samsa', 8_000), at('other', 12_000)].map((each) => ({ ...each, offeredPerSecond: 80_000 }))
+  expect(finding(...higher)).toContain('(80 % of the rate of other)')
   expect(finding(at('samsa', 11_000), at('other', 12_000))).toContain('is within the noise')
   expect(finding(at('samsa', 8_000), at('other', 12_000, false))).toMatch(
     /other did not keep up while consumers read.$/,
