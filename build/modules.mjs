@@ -34,6 +34,7 @@ const PROGRAMS = [
   'course/checker/checker-thread.js',
   'course/checker/watchdog.js',
   'course/exam/paper-worker.js',
+  'course/lectures/lecture-worker.js',
   'lab/node/grade/grading-worker.js',
   'properties/runner/worker.js',
   'real/decompression/worker.js',

@@ -15,8 +15,7 @@ import { makeDirectories } from '../../real/make-directories.ts'
 import { messageOf } from '../../world/message-of.ts'
 import { operatingFailure, wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
-import { StopRequests } from '../process/stop-requests.ts'
-import { startDisplay } from '../search/progress.ts'
+import { withProgress } from '../search/with-progress.ts'
 import { say } from './say.ts'
 
 export interface ExamOptions {
@@ -85,7 +84,9 @@ export async function examCourse(folder: string, options: ExamOptions): Promise<
   const { lang: language } = options
   const plan = planOf(options)
   prepare(folder)
-  const exam = await drawWithProgress(plan, language)
+  const total = plan.students
+  const text = (done: number) => inBoth(`${done} of ${total} papers`, `시험지 ${total}부 중 ${done}부`)[language]
+  const exam = await withProgress({ total, text }, (onPaper) => drawExam(plan, onPaper))
   const contents = files.map(async ({ name, content }) => [name, await content(exam, language, plan)] as const)
   writeAll(folder, await Promise.all(contents))
   const { students, questions, open } = plan
@@ -111,23 +112,6 @@ export async function examCourse(folder: string, options: ExamOptions): Promise<
     )
   }
   return ExitCode.ok
-}
-
-async function drawWithProgress(plan: ExamPlan, language: Language): Promise<Exam> {
-  const { students: total } = plan
-  let done = 0
-  const text = () => inBoth(`${done} of ${total} papers`, `시험지 ${total}부 중 ${done}부`)[language]
-  const display = startDisplay({ total, stream: process.stderr, nowMs: () => performance.now(), text })
-  // The terminal must get its cursor back.
-  void new StopRequests({}).asked.then(() => {
-    display.stop()
-    process.exit(ExitCode.interrupted)
-  })
-  const onProgress = (papers: number) => {
-    done = papers
-    display.update(done)
-  }
-  return await drawExam(plan, onProgress).finally(() => display.stop())
 }
 
 function planOf({ weeks: numbers, students, seed = randomInt(SEED_MIN, 2 ** 48), ...asked }: ExamOptions): ExamPlan {

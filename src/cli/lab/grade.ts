@@ -9,7 +9,6 @@ import { examAt } from '../../course/exam/marks.ts'
 import { kindsOfWork } from '../../course/grade/submissions.ts'
 import { TABLE_NAME } from '../../course/gradebook/table-content.ts'
 import { inBoth } from '../../lab/bilingual.ts'
-import { gradePaths } from '../../lab/node/grade/grade-paths.ts'
 import { csvOf, type GradeReport, gradescopeOf, gradesText, ungradedLines } from '../../lab/node/grade/grade-report.ts'
 import { InvalidPaths, problems } from '../../lab/node/grade/problems.ts'
 import { printable } from '../../render/printable.ts'
@@ -19,6 +18,7 @@ import { ExitCode } from '../exit-codes.ts'
 import type { Outputs } from '../outputs/outputs.ts'
 import { prepareOutputs } from '../outputs/prepare-outputs.ts'
 import { asUsage, isFolder } from '../text-file.ts'
+import { gradeAttempts } from './grade-attempts.ts'
 import { gradeExam } from './grade-exam.ts'
 import { countedLessons, type GradeOptions } from './grade-options.ts'
 import { gradebook } from './gradebook.ts'
@@ -82,7 +82,7 @@ async function graderFor(paths: readonly string[], options: GradeOptions): Promi
 }
 
 async function gradeLessons(paths: readonly string[], { lessons: asked, lang }: GradeOptions): Promise<GradeReport> {
-  const report = await gradePaths(paths, countedLessons(asked, lang), lang)
+  const report = await gradeAttempts(paths, countedLessons(asked, lang), lang)
   if (report.rows.length + report.ungraded.length > 0) return report
   return { ...report, warnings: paths.map((path) => `${path}: ${problems.noFiles[lang]}`) }
 }

@@ -12,7 +12,6 @@ import { rosterIn } from '../../course/gradebook/roster.ts'
 import { keyOf } from '../../course/gradebook/student-columns.ts'
 import { readTable, TABLE_NAME } from '../../course/gradebook/table-content.ts'
 import type { Language } from '../../lab/bilingual.ts'
-import { gradePaths } from '../../lab/node/grade/grade-paths.ts'
 import { csvOf, type GradeReport, ungradedLines } from '../../lab/node/grade/grade-report.ts'
 import { printable } from '../../render/printable.ts'
 import { wrongUsage } from '../command-error.ts'
@@ -21,6 +20,7 @@ import { selected } from '../course/selection.ts'
 import { ExitCode } from '../exit-codes.ts'
 import { prepareOutputs } from '../outputs/prepare-outputs.ts'
 import { isFolder } from '../text-file.ts'
+import { gradeAttempts } from './grade-attempts.ts'
 import { examResults } from './grade-exam.ts'
 import { countedLessons, type GradeOptions } from './grade-options.ts'
 
@@ -133,7 +133,7 @@ async function reportsOn(
   }
   const graded: Graded[] = []
   if (lab.length > 0) {
-    const report = await gradePaths(lab, countedLessons(options.lessons, lang), lang)
+    const report = await gradeAttempts(lab, countedLessons(options.lessons, lang), lang)
     // The handouts in a course folder link to lessons, which is no attempt.
     const rows = report.rows.filter(({ grades }) => grades.some(({ points }) => points !== undefined))
     graded.push({ paths: lab, report: { ...report, rows, warnings: warningsOf(report, rows) } })

@@ -6,7 +6,7 @@
  */
 
 import { createHmac } from 'node:crypto'
-import { mapInThreads } from '../../campaign/workers/map-in-threads.ts'
+import { inThreads } from '../../campaign/workers/in-threads.ts'
 import type { DrawnQuestion } from '../../lab/quiz/draw-question.ts'
 import type { Kind } from '../../lab/quiz/kind.ts'
 import { chooserOf } from '../../lab/quiz/question-lesson.ts'
@@ -41,7 +41,7 @@ export interface Exam {
 }
 
 /** A paper does not depend on the number of students, so more can be added later. */
-export async function drawExam(plan: ExamPlan, onProgress?: (papers: number) => void): Promise<Exam> {
+export async function drawExam(plan: ExamPlan, onPaper?: () => void): Promise<Exam> {
   const digest = (purpose: string) => createHmac('sha256', String(plan.seed)).update(purpose).digest()
   const seedFor = (purpose: string): number => digest(purpose).readUIntBE(0, 6)
   const kinds = spreadOver(
@@ -57,15 +57,14 @@ export async function drawExam(plan: ExamPlan, onProgress?: (papers: number) => 
   const orders = Array.from({ length: plan.students }, (_, at) =>
     chooserOf(seedFor(`order ${at + 1}`)).shuffled('order', kinds),
   )
-  const drawn = await mapInThreads(
+  const drawn = inThreads(
     orders.map((order, at) => order.map(({ id }) => ({ kindId: id, seed: seedFor(`${id} ${at + 1}`) }))),
     { module: new URL('./paper-worker.js', import.meta.url), name: 'drawPaper', run: drawPaper },
-    onProgress,
   )
-  const papers = orders.map((order, at) => ({
-    number: at + 1,
-    questions: order.map((kind, place) => ({ kind, ...drawn[at]![place]! })),
-  }))
+  const papers = await Array.fromAsync(drawn, (questions, at) => {
+    onPaper?.()
+    return { number: at + 1, questions: orders[at]!.map((kind, place) => ({ kind, ...questions[place]! })) }
+  })
   const choice = [...kinds, ...open].map(({ id }) => id).join()
   return { code: digest(`code ${choice}`).toString('hex', 0, 3).toUpperCase(), kinds, papers, open }
 }

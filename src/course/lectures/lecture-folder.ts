@@ -7,15 +7,16 @@ import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { readLabPage } from '../../campaign/report/lab-file.ts'
+import { inThreads } from '../../campaign/workers/in-threads.ts'
 import type { Language } from '../../lab/bilingual.ts'
 import { decodeFile, readAtMost } from '../../real/file-start.ts'
 import { InvalidFolder, template, writeMissing } from '../folder/course-folder.ts'
 import { attachmentsOf } from './attachments.ts'
-import { chapterPage, sectionsOf } from './chapter-page.ts'
+import { sectionsOf } from './chapter-page.ts'
 import { CLIENTS } from './code-blocks.ts'
 import { BOOK_PAGE, bookPage, INDEX_PAGE, indexPage, type Listed } from './index-page.ts'
 import { chapterPageOf, hasChapter, InvalidLecture, type Slide, slidesOf, slidesPageOf, titleOf } from './lecture.ts'
-import { lecturePage } from './lecture-page.ts'
+import { type LectureTask, type PageKind, type Problem, renderLecture } from './lecture-worker.ts'
 import { LAB_PAGE } from './moment.ts'
 import { readText } from './read-text.ts'
 
@@ -30,6 +31,13 @@ export interface Rendering {
   readonly warnings: readonly string[]
 }
 
+/** A lecture that could be read. Its `kinds` are the pages that are missing or out of date. */
+interface Lecture extends LectureTask {
+  readonly digest: string
+  readonly missing: readonly Problem[]
+}
+
+const pageNames = { slides: slidesPageOf, chapter: chapterPageOf }
 const byName = new Intl.Collator('en', { numeric: true }).compare
 const languageOf = (name: string): Language => (/\.ko\.md$/i.test(name) ? 'ko' : 'en')
 
@@ -50,54 +58,65 @@ export function addLectures(folder: string, language: Language): void {
 /** Calls `onRendered` for each lecture with a page that was missing or out of date. @throws {InvalidFolder} */
 export async function renderFolder(folder: string, onRendered: (name: string) => void): Promise<Rendering> {
   const lab = readLabPage('lessons')
-  const frames = { slides: readLabPage('slides'), chapter: readLabPage('chapter') }
-  const build = digestOf(lab, frames.slides, frames.chapter)
-  const lectures: Listed[] = []
-  const problems: string[] = []
-  const warnings: string[] = []
-  const placed = (name: string, { line, message }: InvalidLecture) => `${join(folder, name)}:${line}: ${message}`
-  const noting = async (name: string, act: () => unknown): Promise<void> => {
+  const build = digestOf(lab, readLabPage('slides'), readLabPage('chapter'))
+  const problems = new Map<string, Problem>()
+  const noting = <T>(name: string, act: () => T): T[] => {
     try {
-      await act()
+      return [act()]
     } catch (error) {
       if (!(error instanceof InvalidLecture)) throw error
-      problems.push(placed(name, error))
+      problems.set(name, error)
+      return []
     }
   }
-  await refresh(join(folder, LAB_PAGE), build, () => lab)
-  const read = new Map<string, readonly Slide[]>()
-  for (const name of lecturesIn(folder))
-    await noting(name, () => read.set(name, slidesOf(readText(join(folder, name)))))
-  for (const [name, slides] of read) {
-    const language = languageOf(name)
-    const chapters = [...read].flatMap(([other, own]) =>
-      languageOf(other) === language && hasChapter(own) ? other : [],
-    )
-    const place = { folder, name, language, chapters }
-    await noting(name, async () => {
-      const { missing, quoted } = attachmentsOf(slides, folder)
-      const digest = digestOf(build, JSON.stringify([slides, hasChapter(slides) && chapters, quoted]))
-      const written = [
-        await refresh(join(folder, slidesPageOf(name)), digest, () => lecturePage(frames.slides, slides, place)),
-        hasChapter(slides) &&
-          (await refresh(join(folder, chapterPageOf(name)), digest, () => chapterPage(frames.chapter, slides, place))),
-      ]
-      if (written.includes(true)) onRendered(name)
-      warnings.push(...missing.map((each) => placed(name, each)))
-      const minutes = slides.reduce((sum, slide) => sum + slide.minutes, 0)
-      const sections = hasChapter(slides) ? sectionsOf(slides) : undefined
-      lectures.push({ name, title: titleOf(slides) ?? name, language, minutes, sections })
-    })
+  refresh(join(folder, LAB_PAGE), build, lab)
+  const read = new Map(
+    lecturesIn(folder).flatMap((name) => noting(name, () => [name, slidesOf(readText(join(folder, name)))] as const)),
+  )
+  const lectures = [...read.keys()].flatMap((name) => noting(name, () => lectureOf(folder, name, read, build)))
+  const stale = lectures.filter(({ kinds }) => kinds.length > 0)
+  const module = new URL('./lecture-worker.js', import.meta.url)
+  let done = 0
+  for await (const { pages, problem } of inThreads(stale, { module, name: 'renderLecture', run: renderLecture })) {
+    const { place, kinds, digest } = stale[done++]!
+    for (const [at, page] of pages.entries()) refresh(join(folder, pageNames[kinds[at]!](place.name)), digest, page)
+    if (problem === undefined) onRendered(place.name)
+    else problems.set(place.name, problem)
   }
-  await writeLists(folder, lectures)
-  return { lectures, problems: problems.sort(byName), warnings }
+  const ready = lectures.filter(({ place }) => !problems.has(place.name))
+  const listed = ready.map(listedOf)
+  writeLists(folder, listed)
+  const placed = (name: string, { line, message }: Problem) => `${join(folder, name)}:${line}: ${message}`
+  return {
+    lectures: listed,
+    problems: [...problems].map(([name, problem]) => placed(name, problem)).sort(byName),
+    warnings: ready.flatMap(({ place, missing }) => missing.map((each) => placed(place.name, each))),
+  }
 }
 
-async function writeLists(folder: string, lectures: readonly Listed[]): Promise<void> {
-  const write = (name: string, page: string) => refresh(join(folder, name), digestOf(page), () => page)
+/** `read` has the slides of all lectures. @throws {InvalidLecture | InvalidFolder} */
+function lectureOf(folder: string, name: string, read: ReadonlyMap<string, readonly Slide[]>, build: string): Lecture {
+  const slides = read.get(name)!
+  const language = languageOf(name)
+  const chapters = [...read].flatMap(([other, own]) => (languageOf(other) === language && hasChapter(own) ? other : []))
+  const { missing, quoted } = attachmentsOf(slides, folder)
+  const digest = digestOf(build, JSON.stringify([slides, hasChapter(slides) && chapters, quoted]))
+  const all: readonly PageKind[] = hasChapter(slides) ? ['slides', 'chapter'] : ['slides']
+  const kinds = all.filter((kind) => isStale(join(folder, pageNames[kind](name)), digest))
+  return { slides, place: { folder, name, language, chapters }, kinds, digest, missing }
+}
+
+function listedOf({ slides, place: { name, language } }: Lecture): Listed {
+  const minutes = slides.reduce((sum, slide) => sum + slide.minutes, 0)
+  const sections = hasChapter(slides) ? sectionsOf(slides) : undefined
+  return { name, title: titleOf(slides) ?? name, language, minutes, sections }
+}
+
+function writeLists(folder: string, lectures: readonly Listed[]): void {
+  const write = (name: string, page: string) => refresh(join(folder, name), digestOf(page), page)
   const chapters = lectures.filter(({ sections }) => sections !== undefined)
-  if (lectures.length > 0) await write(INDEX_PAGE, indexPage(lectures))
-  if (chapters.length > 0) await write(BOOK_PAGE, bookPage(chapters))
+  if (lectures.length > 0) write(INDEX_PAGE, indexPage(lectures))
+  if (chapters.length > 0) write(BOOK_PAGE, bookPage(chapters))
 }
 
 function lecturesIn(folder: string | URL): readonly string[] {
@@ -106,18 +125,20 @@ function lecturesIn(folder: string | URL): readonly string[] {
   return names.sort(byName)
 }
 
-/** Writes a page unless it has that digest already. Returns whether it wrote. */
-async function refresh(path: string, digest: string, render: () => string | Promise<string>): Promise<boolean> {
-  const mark = `${MARK}${digest} -->\n`
-  if (existsSync(path)) {
-    // Git may have changed the line ends.
-    const start = decodeFile(readAtMost(path, 2 * mark.length)).replaceAll('\r', '')
-    if (start.startsWith(mark)) return false
-    if (!start.startsWith(MARK))
-      throw new InvalidFolder(`${path} was not written by this command; move it away, or choose another folder`)
-  }
-  writeFileSync(path, mark + (await render()).slice(DOCTYPE.length))
-  return true
+const markOf = (digest: string): string => `${MARK}${digest} -->\n`
+
+/** Whether the page is missing or has another digest. @throws {InvalidFolder} */
+function isStale(path: string, digest: string): boolean {
+  if (!existsSync(path)) return true
+  const mark = markOf(digest)
+  // Git may have changed the line ends.
+  const start = decodeFile(readAtMost(path, 2 * mark.length)).replaceAll('\r', '')
+  if (start.startsWith(MARK)) return !start.startsWith(mark)
+  throw new InvalidFolder(`${path} was not written by this command; move it away, or choose another folder`)
+}
+
+function refresh(path: string, digest: string, page: string): void {
+  if (isStale(path, digest)) writeFileSync(path, markOf(digest) + page.slice(DOCTYPE.length))
 }
 
 function digestOf(...texts: readonly string[]): string {

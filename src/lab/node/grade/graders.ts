@@ -1,11 +1,17 @@
 /** Grades students in worker threads. */
 
-import { mapInThreads } from '../../../campaign/workers/map-in-threads.ts'
+import { inThreads } from '../../../campaign/workers/in-threads.ts'
 import type { TaskGrade } from '../../grading/student-grades.ts'
 import { type GradingTask, gradeOne } from './grading-worker.ts'
 
 /** Returns the grades of each student, in the order of `tasks`. */
-export function gradeAll(tasks: readonly GradingTask[]): Promise<readonly (readonly TaskGrade[])[]> {
+export function gradeAll(
+  tasks: readonly GradingTask[],
+  onGraded: () => void,
+): Promise<readonly (readonly TaskGrade[])[]> {
   const module = new URL('./grading-worker.js', import.meta.url)
-  return mapInThreads(tasks, { module, name: 'gradeOne', run: gradeOne })
+  return Array.fromAsync(inThreads(tasks, { module, name: 'gradeOne', run: gradeOne }), (grades) => {
+    onGraded()
+    return grades
+  })
 }

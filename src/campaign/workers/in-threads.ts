@@ -15,32 +15,27 @@ export interface ThreadWork<Task, Result> {
   readonly run: (task: Task) => Promise<Result>
 }
 
-/** The results are in the order of `tasks`. `onProgress` gets the number of finished tasks. */
-export async function mapInThreads<Task, Result>(
+/** Yields the results in the order of `tasks`. */
+export async function* inThreads<Task, Result>(
   tasks: readonly Task[],
   { module, name, run }: ThreadWork<Task, Result>,
-  onProgress?: (done: number) => void,
-): Promise<readonly Result[]> {
+): AsyncGenerator<Result, void> {
   tuneEngineForRuns()
-  let done = 0
-  const counted = (result: Result): Result => {
-    done++
-    onProgress?.(done)
-    return result
-  }
   if (tasks.length <= 1 || !import.meta.url.endsWith('.js')) {
-    const results: Result[] = []
     for (const task of tasks) {
-      results.push(counted(await run(task)))
+      yield await run(task)
       // A task may never wait, so timers and signals would have no turn.
       await setImmediate()
     }
-    return results
+    return
   }
   const threads = Math.min(tasks.length, availableParallelism(), THREADS_MAX)
   const pool = new Piscina({ filename: module.href, minThreads: threads, maxThreads: threads })
+  const results = tasks.map((task): Promise<Result> => pool.run(task, { name }))
+  // A task may fail before its turn, and those that are left fail when the pool is destroyed.
+  void Promise.allSettled(results)
   try {
-    return await Promise.all(tasks.map((task) => pool.run(task, { name }).then(counted)))
+    yield* results
   } finally {
     await pool.destroy()
   }
