@@ -98,3 +98,8 @@ export function settingsWith(
     ...chosen,
   }
 }
+
+/** The length of a run that compares two brokers' latency. */
+export function fixedRateMs({ adviceMs }: Pick<FullSettings, 'adviceMs'>): number {
+  return 2 * adviceMs
+}

@@ -16,12 +16,11 @@ export interface HistogramData {
 }
 
 /** The reported percentiles, in parts per ten thousand. */
-const SHARES = [5_000, 7_500, 9_500, 9_900, 9_990, 9_999] as const
-const NAMES = ['p50', 'p75', 'p95', 'p99', 'p99.9', 'p99.99'] as const
+export const SHARES = { p50: 5_000, p75: 7_500, p95: 9_500, p99: 9_900, 'p99.9': 9_990, 'p99.99': 9_999 } as const
 
 /** A percentile for which there are enough samples, in µs. */
 export interface Percentile {
-  readonly name: (typeof NAMES)[number]
+  readonly name: keyof typeof SHARES
   readonly us: number
 }
 
@@ -74,9 +73,9 @@ export class Histogram {
 
   /** The usual percentiles that have at least ten samples above them. The others would be noise. */
   percentiles(): readonly Percentile[] {
-    return SHARES.flatMap((share, index) =>
+    return Object.entries(SHARES).flatMap(([name, share]) =>
       this.count * (10_000 - share) >= SAMPLES_BEYOND_MIN * 10_000
-        ? [{ name: NAMES[index]!, us: this.valueAt(share) }]
+        ? [{ name: name as Percentile['name'], us: this.valueAt(share) }]
         : [],
     )
   }

@@ -141,6 +141,7 @@ export function adviceNote(benchmark: ClusterBenchmark): string {
     'A setting is good if it clearly sends fewer bytes, batches or requests than the last good one above it. The first that waits no longer than the first row is recommended; the others say when to choose them.',
     ...codecRule(settings),
     'Latency includes the wait in the batch and its compression, and only the network between the generator and the brokers. The brokers also served a reader for each partition.',
+    'The MB/s sent are those of samsa’s compressors, so they can be a tenth off the shares of bytes, which follow each client’s own.',
     'Java’s defaults are those of Kafka 4; before that, linger.ms was 0.',
     ...(isLate ? ['With *, the generator’s own delay was over half of the 99th percentile.'] : []),
   ].join(' ')

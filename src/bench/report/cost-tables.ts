@@ -35,10 +35,12 @@ export function costSentences({ rows, traffic, replicas, isOwnBaseline }: Costs)
     const now = own[0]!
     const least = own.toSorted((a, b) => a.bytesPerRecord - b.bytesPerRecord)[0]!
     const share = percent(least.bytesPerRecord / now.bytesPerRecord)
+    const { lingerMs, batchBytes } = least.config
+    const room = batchBytes === now.config.batchBytes ? '' : ` and batch.size=${batchBytes}`
     const better =
       share === percent(1)
         ? ''
-        : `; linger.ms=${least.config.lingerMs} with ${codingName(least.config)} stores ${share} of that`
+        : `; linger.ms=${lingerMs} with ${codingName(least.config)}${room} stores ${share} of that`
     return `With ${isOwnBaseline ? 'your settings' : 'its defaults'}, ${clientName(client)} stores ${digits(now.bytesPerRecord)} B for each record, or ${gigabytes(now.diskBytesPerDay)} GB a day${better}.`
   })
   return [`The bytes are for ${trafficText(traffic)}, with ${counted(replicas, 'replica')}.`, ...sums]
@@ -66,5 +68,5 @@ export function gigabytes(bytes: number): string {
 
 export function trafficText({ recordsPerSecond, producers, partitions, keys }: Traffic): string {
   const keyed = keys === 0 ? 'without keys' : `with ${counted(keys, 'key')}`
-  return `${grouped(recordsPerSecond)} records per second ${keyed}, from ${counted(producers, 'producer')} to ${counted(partitions, 'partition')}`
+  return `${counted(recordsPerSecond, 'record')} per second ${keyed}, from ${counted(producers, 'producer')} to ${counted(partitions, 'partition')}`
 }

@@ -3,6 +3,7 @@
 import { counted, duration, grouped } from '../../render/figures.ts'
 import { definitions } from '../../render/page-frame.ts'
 import type { ClusterBenchmark } from '../cluster/cluster-benchmark.ts'
+import { fixedRateMs } from '../cluster/settings.ts'
 import { basePoint } from '../cluster/sweep-points.ts'
 import { list, machineRows, setupRows } from './page-parts.ts'
 
@@ -37,10 +38,13 @@ function dataOf({ settings, payload }: ClusterBenchmark): string {
 
 export function methodCard(benchmark: ClusterBenchmark): string {
   const { measureMs, loadMs, adviceMs = loadMs, warmUpMs, inFlight, bytesMax } = benchmark.settings
+  const compared = benchmark.fixedRate?.length
+    ? ` The brokers’ latencies are compared in runs of ${duration(fixedRateMs({ adviceMs }))}.`
+    : ''
   const rows: readonly (readonly [string, string])[] = [
     [
       'runs',
-      `Each has a new topic. A rate is measured for ${duration(measureMs)} or ${grouped(bytesMax / 2 ** 20)} MiB, after ${duration(warmUpMs)} of warm-up. Latency is measured for ${duration(loadMs)}${adviceMs === loadMs ? '' : ` by load, and for ${duration(adviceMs)} for the advice`}, if the time limit allows.`,
+      `Each has a new topic. A rate is measured for ${duration(measureMs)} or ${grouped(bytesMax / 2 ** 20)} MiB, after ${duration(warmUpMs)} of warm-up. Latency is measured for ${duration(loadMs)}${adviceMs === loadMs ? '' : ` by load, and for ${duration(adviceMs)} for the advice`}, if the time limit allows.${compared}`,
     ],
     [
       'repetitions',

@@ -54,7 +54,10 @@ export function ratioOf(mine: Summary | undefined, theirs: Summary | undefined):
   return ratios && estimateOf(ratios)
 }
 
-/** The range of the figures that can be quoted, with its unit: `2.0 to 88 MB/s`. It says if others are left out. Undefined if none can. */
+/**
+ * The range of the figures that can be quoted, with its unit: `2.0 to 88 MB/s`. Undefined if none can.
+ * It says if others are left out, and if one of them surely lies outside that range.
+ */
 export function quotedSpan(
   figures: readonly Interval[],
   text: (value: number) => string,
@@ -62,8 +65,14 @@ export function quotedSpan(
 ): string | undefined {
   const values = quotable(figures, (figure) => figure).map(({ median }) => median)
   if (values.length === 0) return undefined
-  const part =
-    values.length < figures.length ? ` (${values.length} of ${figures.length} points are precise enough)` : ''
+  const below = Math.min(...figures.map(({ high }) => high))
+  const above = Math.max(...figures.map(({ low }) => low))
+  const remarks = [
+    `${values.length} of ${figures.length} points are precise enough`,
+    ...(below < Math.min(...values) ? [`another is below ${text(below)}`] : []),
+    ...(above > Math.max(...values) ? [`another is above ${text(above)}`] : []),
+  ]
+  const part = values.length < figures.length ? ` (${remarks.join('; ')})` : ''
   return `${spanText(values, text)} ${unit}${part}`
 }
 

@@ -27,7 +27,7 @@ export interface BenchTable {
 }
 
 export const MARK_KEY = 'With *, the load generator was the limit. With ?, the interval is too wide to quote.'
-export const TABLE_KEY = `Parentheses hold the 95 % confidence interval. ${MARK_KEY} All rates except the sustained one are bursts.`
+export const TABLE_KEY = `Parentheses hold the 95 % confidence interval. ${MARK_KEY} All rates except the sustained one are bursts. MB and GB are before compression, unless they are called sent.`
 
 /** Returns the lines without newlines. */
 export function benchTableLines(benchmark: ClusterBenchmark): readonly string[] {

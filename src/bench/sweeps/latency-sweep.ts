@@ -5,6 +5,7 @@
 
 import { type BenchSession, mustAgree } from '../cluster/bench-session.ts'
 import type { BenchSettings, LatencyResult, OpenLoopResult, SweepPoint } from '../cluster/cluster-benchmark.ts'
+import { fixedRateMs } from '../cluster/settings.ts'
 import { basePoint } from '../cluster/sweep-points.ts'
 import { latencyFiguresOf } from '../figures/latency-figures.ts'
 import { medianOf } from '../figures/statistics.ts'
@@ -48,7 +49,7 @@ export function fixedRateSweep(session: BenchSession): Sweep<LatencyResult> {
     point: { ...basePoint(settings), acks: 'all' },
     percents: isWanted ? [FIXED_PERCENT] : [],
     pacers: Array.from({ length: RATE_RUNS }, () => targets.at(-1)!),
-    measureMs: 2 * settings.adviceMs,
+    measureMs: fixedRateMs(settings),
   })
 }
 

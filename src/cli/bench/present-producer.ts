@@ -10,9 +10,10 @@ import {
   type PresentSetup,
   type ProducerConfig,
 } from '../../bench/advice/producer-config.ts'
+import { usualSettings } from '../../bench/cluster/settings.ts'
 import { clientName } from '../../bench/report/units.ts'
 import { COMPRESSIONS } from '../../protocol/record-batch.ts'
-import { abridged } from '../../render/figures.ts'
+import { abridged, counted } from '../../render/figures.ts'
 import { isPlaceholder, type Settings, type Sourced } from '../../what-if/described/description.ts'
 import { isBefore } from '../../what-if/settings/versions.ts'
 import { wrongUsage } from '../command-error.ts'
@@ -36,6 +37,15 @@ const UNMODELLED = /linger|batch|compress|partitioner|^transactional.?id$/i
 /** A log has these at Java's defaults, which the rules follow. */
 const HARMLESS =
   /^partitioner\.(adaptive\..*|availability\..*|(ignore\.keys|rack\.aware)=false|class=.*\.DefaultPartitioner)$/i
+/** The defaults of limits that the rules leave out. A lower one can end a batch early, or refuse a record. */
+const LIMITS = {
+  'buffer.memory': 2 ** 25,
+  'max.request.size': 2 ** 20,
+  'queue.buffering.max.messages': 100_000,
+  'queue.buffering.max.kbytes': 2 ** 20,
+} as const
+
+type Options = Pick<BenchOptions, 'producer' | 'profile' | 'partitions' | 'keys'>
 
 /** The range of a codec's levels in each client, and the values that mean its default. */
 const LEVELS = {
@@ -54,30 +64,50 @@ const LEVELS = {
 const PREDICTED_LEVEL_MIN = { gzip: 4, zstd: 1, lz4: Number.POSITIVE_INFINITY } as const
 
 /** `files` are those that were read. @throws {CommandError} */
-export function presentProducer({ producer, profile }: Pick<BenchOptions, 'producer' | 'profile'>): Pick<
-  PresentSetup,
-  'producer'
-> & {
-  readonly files: readonly string[]
-} {
+export function presentProducer(
+  options: Options,
+): Pick<PresentSetup, 'producer'> & { readonly files: readonly string[] } {
+  const { producer, profile } = options
   const { clients, files, javaAt } = clientsOf({ ...(producer && { producer }), ...(profile && { profile }) }, READ)
   if (producer === undefined) return { files }
   const { producer: settings, version, unknowns } = clients
   const configs = clientsFor(settings, javaAt).map((client) => configOf(client, settings, version?.value))
-  const unread = Object.entries(settings).flatMap(([name, { value }]) =>
-    UNMODELLED.test(name) && !READ.test(name) && value !== '' && !HARMLESS.test(`${name}=${value}`) ? name : [],
-  )
+  const unread = Object.entries(settings).flatMap(([name, { value }]) => (isUnmodelled(name, value) ? name : []))
   const warnings = [
     // The others are about idempotence, which changes no batch.
     ...unknowns.flatMap(({ reason, questions }) => (questions.includes('lost') ? reason : [])),
     ...(unread.length === 0
       ? []
       : [`Your batches may differ, because samsa does not model ${abridged(unread, NAMES_SHOWN)}.`]),
+    ...configs.flatMap((config) => bufferWarning(config, settings, options)),
     ...(isBefore(version?.value, '3.3')
       ? ['Your batches may differ, because Java’s producer spreads records without a key in another way before 3.3.']
       : []),
   ]
   return { producer: { configs, warnings }, files }
+}
+
+function isUnmodelled(name: string, value: string): boolean {
+  if (value === '' || READ.test(name) || HARMLESS.test(`${name}=${value}`)) return false
+  return (
+    UNMODELLED.test(name) || Object.entries(LIMITS).some(([limit, usual]) => limit === name && Number(value) < usual)
+  )
+}
+
+/** Java's producer reserves `batch.size` for each open batch, and sends all batches at once if its buffer has no room for another. */
+function bufferWarning(
+  { client, batchBytes }: ProducerConfig,
+  settings: Settings,
+  options: Options,
+): readonly string[] {
+  const { keys = 0, partitions = usualSettings.partitions } = options
+  const open = Math.min(keys, partitions[0]!)
+  const bufferBytes = Number(settings['buffer.memory']?.value ?? LIMITS['buffer.memory'])
+  return client === 'Java' && open * batchBytes > bufferBytes
+    ? [
+        `Java’s producer may store more than these bytes, because buffer.memory has no room for a batch.size for each of ${counted(open, 'partition')}. If it is full, batches leave early; lower batch.size, or raise buffer.memory.`,
+      ]
+    : []
 }
 
 /** How the settings were read, before minutes are spent on them. */

@@ -31,7 +31,8 @@ export function codecQuestion(benchmark: ClusterBenchmark): Question | undefined
   const sentences = [
     savings.length > 0 && `In ${where}, ${listed(savings)} of the bytes.`,
     producing !== '' && `Compressing takes a producer ${producing}.`,
-    writing !== '' && `The whole write takes the broker ${writing}.`,
+    writing !== '' &&
+      `The whole write takes ${settings.replicas > 1 ? 'all brokers together' : 'the broker'} ${writing}.`,
   ]
   const bars = { xLabel: 'codec', places: own.map(({ shape }) => shape.codec), hasBars: true }
   const costs = [

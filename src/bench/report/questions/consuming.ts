@@ -63,7 +63,7 @@ export function consumingQuestion(benchmark: ClusterBenchmark): Question | undef
   }
 }
 
-/** How the first target's catch-up reads compare with the second's, for the headline. Empty if there is no ratio to quote. */
+/** How the first target's catch-up reads compare with the second's, for the headline. Unlike writing, it has one codec. Empty if there is no ratio to quote. */
 export function readingSentence(benchmark: ClusterBenchmark): readonly string[] {
   const { codec } = basePoint(benchmark.settings).shape
   const { main, single } = byBatching(benchmark)
@@ -74,7 +74,7 @@ export function readingSentence(benchmark: ClusterBenchmark): readonly string[] 
     return { way: WAYS[differenceOf(ratio)], text: `${withInterval(ratio, ratioText)} times as fast${where}` }
   })
   return [...Map.groupBy(ratios, ({ way }) => way)].map(
-    ([way, own]) => `Reading ${way}: ${own.map(({ text }) => text).join(', and ')}.`,
+    ([way, own]) => `Reading with ${codecName(codec)} ${way}: ${own.map(({ text }) => text).join(', and ')}.`,
   )
 }
 

@@ -8,6 +8,7 @@ import { batchesOf, listed, percent, rate, rough, withInterval } from '../units.
 import { byTarget, onOneScale, pointOf, type Question } from './question.ts'
 
 const HOLLOW = ' At a hollow point the broker did not keep up, or the load generator was late.'
+const STALL_FACTOR = 10
 
 export function loadQuestion(benchmark: ClusterBenchmark): Question | undefined {
   const { latency, targets, settings } = benchmark
@@ -47,13 +48,26 @@ export function fixedRateSentence({ fixedRate = [], throughput }: ClusterBenchma
     return [`Latency was not compared: ${where}, ${listed(behind)} did not keep up while consumers read.`]
   const [own, other] = [mine, theirs].map(({ endToEnd }) => percentileOf(endToEnd, 'p99'))
   if (own === undefined || other === undefined) return []
+  const stall = stallOf(own.median > other.median ? mine : theirs)
+  if (stall !== undefined)
+    return [
+      `Latency is undecided: ${where}, the 99th percentile from end to end is ${rough(own.median)} ms against ${rough(other.median)} ms, but ${stall}.`,
+    ]
   const isKnown = own.confidence > 0 && other.confidence > 0
   const way = own.low > other.high ? 'higher' : own.high < other.low ? 'lower' : 'within the noise'
   const late = fixedRate.some(isGeneratorLate) ? '; much of that is the load generator’s own delay' : ''
   const figures = `${withInterval(own, rough)} ms against ${withInterval(other, rough)} ms`
   return [
-    `Latency ${isKnown ? `is ${way}` : 'had too few runs to be sure'}: ${where}, the 99th percentile is ${figures}${late}.`,
+    `Latency ${isKnown ? `is ${way}` : 'had too few runs to be sure'}: ${where}, the 99th percentile from end to end is ${figures}${late}.`,
   ]
+}
+
+/** Describes the repetition whose median is far above all others, because it alone decides the tail. Undefined if there is none. */
+export function stallOf({ target, endToEnd }: LatencyResult): string | undefined {
+  const medians = endToEnd.percentiles.find(({ name }) => name === 'p50')?.roundsUs ?? []
+  const [worst, next] = medians.toSorted((a, b) => b - a).map((us) => us / 1_000)
+  if (worst === undefined || next === undefined || worst <= STALL_FACTOR * next) return undefined
+  return `${target} stalled in one of ${medians.length} repetitions, with a median of ${rough(worst)} ms there and at most ${rough(next)} ms in the others`
 }
 
 /** The load was set to half of a rate from early runs, which can be far from the mean that the report shows. */

@@ -143,12 +143,19 @@ export function resourceQuestion(benchmark: ClusterBenchmark): Question | undefi
   )
   return {
     title: 'What does writing cost the broker?',
-    answer: `${first} uses ${uses}${compared}.${memoryText(benchmark)}`,
+    answer: `${first} uses ${uses}${compared}.${memoryText(benchmark)}${sumText(benchmark)}`,
     unit: 'CPU seconds per GB written, on a logarithmic scale',
     panels,
     note: `Lower is better. CPU time covers all threads, and depends less on other work on the machine than a rate does. Memory is the resident size, without the page cache. ${floorSentence(benchmark) ?? ''}`.trim(),
     size: 'full',
   }
+}
+
+/** With several brokers, a reader would take the figures for those of one. */
+function sumText({ setups }: ClusterBenchmark): string {
+  return setups.some(({ brokers = 1 }) => brokers > 1)
+    ? ' CPU time and memory are sums over the brokers of a cluster.'
+    : ''
 }
 
 /** A JVM fills the heap that it is given, so a second broker's memory is quoted only with that setting. */

@@ -45,3 +45,15 @@ test('a stall in one round widens the interval of the 99th percentile, but not t
   expect(percentiles.find(({ name }) => name === 'p99')).toMatchObject({ us: 199, highUs: 50_000 })
   expect(percentiles.find(({ name }) => name === 'p50')!.highUs).toBeLessThan(160)
 })
+
+test('a percentile that one stalled round decides has an interval down to that of the other rounds', () => {
+  const round = (stepUs: number) => {
+    const histogram = new Histogram()
+    for (let sample = 1; sample <= 1_000; sample++) histogram.record(sample * stepUs)
+    return histogram.data()
+  }
+  const p99 = (...steps: number[]) => latencyFiguresOf(steps.map(round)).percentiles.find(({ name }) => name === 'p99')!
+  expect(p99(10, 10, 900, 10).us).toBeGreaterThan(800_000)
+  expect(p99(10, 10, 900, 10).lowUs).toBeLessThanOrEqual(10_000)
+  expect(p99(900, 900, 900, 900).lowUs).toBeGreaterThan(800_000)
+})

@@ -8,10 +8,12 @@ import { summaryOf } from '../../../../src/bench/figures/statistics.ts'
 import { exampleValues } from '../../../../src/bench/load/batch-pool.ts'
 import { benchLines } from '../../../../src/bench/report/bench-lines.ts'
 import { benchPage } from '../../../../src/bench/report/bench-page.ts'
+import { costSentences } from '../../../../src/bench/report/cost-tables.ts'
 import { benchCsv } from '../../../../src/bench/report/csv.ts'
 import { benchDetails, benchVerdict, headlineParts } from '../../../../src/bench/report/findings.ts'
 import { legendOf } from '../../../../src/bench/report/questions/question.ts'
 import { throughputQuestion } from '../../../../src/bench/report/questions/throughput.ts'
+import { quotedSpan } from '../../../../src/bench/report/results.ts'
 import { COMPRESSIONS } from '../../../../src/protocol/record-batch.ts'
 import { benchmarkOf, openLoopOf, throughputOf, trialOf } from '../../../support/bench-results.ts'
 
@@ -64,8 +66,8 @@ test('no two codecs share a mark or dashes, so that a print in black and white t
 })
 
 test.for([
-  [80, 'Reading is slower: 0.80 (0.80–0.80) times as fast.'],
-  [120, 'Reading is faster: 1.20 (1.20–1.20) times as fast.'],
+  [80, 'Reading with no compression is slower: 0.80 (0.80–0.80) times as fast.'],
+  [120, 'Reading with no compression is faster: 1.20 (1.20–1.20) times as fast.'],
 ] as const)('the headline gives reading at %i against 100 MB/s as plainly as writing', ([own, sentence]) => {
   const throughput = compared().throughput.map((each) => ({
     ...each,
@@ -92,6 +94,47 @@ test('the headline names the replicas, and compares the 99th percentiles at the 
   expect(finding(at('samsa', 8_000), at('other', 12_000, false))).toMatch(
     /other did not keep up while consumers read.$/,
   )
+})
+
+test('one stalled repetition does not decide whose latency is lower', () => {
+  const at = (target: string, us: number, roundsUs: number[]) => ({
+    ...openLoopOf(50_000, true, [
+      { name: 'p50', us: 2_000, roundsUs },
+      { name: 'p99', us, lowUs: us - 1_000, highUs: us + 1_000 },
+    ]),
+    target,
+    percent: 50,
+  })
+  const finding = (...roundsUs: number[]) => {
+    const fixedRate = [at('samsa', 30_000, [2_000, 2_000, 2_000]), at('other', 800_000, roundsUs)]
+    return headlineParts({ ...compared(), fixedRate })[0].at(-1)
+  }
+  expect(finding(3_000, 500_000, 2_000)).toMatch(
+    /^Latency is undecided: .* 30 ms against 800 ms, but other stalled in one of 3 repetitions, .* 500 ms there and at most 3.0 ms/,
+  )
+  expect(finding(400_000, 500_000, 300_000)).toMatch(/^Latency is lower/)
+})
+
+test('a range says so if a figure that is too vague to quote surely lies outside it', () => {
+  const around = (median: number, factor: number) => ({
+    median,
+    low: median / factor,
+    high: median * factor,
+    confidence: 0.95,
+  })
+  const span = (vague: number) => quotedSpan([around(100, 1.1), around(200, 1.1), around(vague, 2)], String, 'MB/s')
+  expect([20, 90, 600].map(span)).toEqual(
+    ['; another is below 40', '', '; another is above 300'].map(
+      (more) => `100 to 200 MB/s (2 of 3 points are precise enough${more})`,
+    ),
+  )
+})
+
+test('the cheapest setting names its batch.size if it needs another', () => {
+  const settings = { ...usualSettings, codecs: ['lz4' as const], recordBytes: [200], recordsPerSecond: 10_000 }
+  const [, java, librdkafka] = costSentences(costsOf(settings))
+  expect(java).toMatch(/linger.ms=100 with lz4 and batch.size=\d+ stores/)
+  expect(librdkafka).toContain('linger.ms=100 with lz4 stores')
 })
 
 test('a codec’s savings are those of the batches that the traffic fills, not of the sweep’s full ones', () => {

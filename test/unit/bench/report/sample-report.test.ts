@@ -12,6 +12,7 @@ import { benchPage } from '../../../../src/bench/report/bench-page.ts'
 import { isFair } from '../../../../src/bench/report/fairness.ts'
 import { benchVerdict, mainFindings } from '../../../../src/bench/report/findings.ts'
 import { benchPicture } from '../../../../src/bench/report/picture.ts'
+import { stallOf } from '../../../../src/bench/report/questions/latency.ts'
 import { byBatching, overallRatio } from '../../../../src/bench/report/ratios.ts'
 import { percentileOf } from '../../../../src/bench/report/results.ts'
 import { sustainedPage } from '../../../../src/bench/report/sustained/page.ts'
@@ -39,10 +40,11 @@ function rowsOf(benchmark: ClusterBenchmark): readonly (readonly string[])[] {
     ...[replicas, name],
     ...[main, single!].map((part) => withInterval(overallRatio(part, (each) => each[figure], codec)!, ratioText)),
   ]
-  const latencies = (benchmark.fixedRate ?? []).map(({ target, endToEnd, keptUp }) => [
-    ...[replicas, `p99 of ${target}`],
-    ...[keptUp ? `${withInterval(percentileOf(endToEnd, 'p99')!, rough)} ms` : 'did not keep up', ''],
-  ])
+  const latencies = (benchmark.fixedRate ?? []).map((result) => {
+    const p99 = percentileOf(result.endToEnd, 'p99')!
+    const figure = stallOf(result) ? `${rough(p99.median)} ms, from one stall` : `${withInterval(p99, rough)} ms`
+    return [replicas, `p99 of ${result.target}`, result.keptUp ? figure : 'did not keep up', '']
+  })
   return [
     row('writing', 'produceRecords'),
     row('reading, uncompressed', 'consumeRecords', 'none'),

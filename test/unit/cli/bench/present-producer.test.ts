@@ -64,6 +64,25 @@ test('a setting that changes the batches but is not modelled is named, without i
 })
 
 test.for([
+  ['buffer.memory', 33_554_432],
+  ['max.request.size', 1_048_576],
+  ['queue.buffering.max.messages', 100_000],
+  ['queue.buffering.max.kbytes', 1_048_576],
+] as const)('%s is named only if it is below its default', ([name, usual]) => {
+  expect(read(`${name}=100`).warnings).toEqual([`Your batches may differ, because samsa does not model ${name}.`])
+  expect(read(`${name}=${usual}`).warnings).toEqual([])
+})
+
+test('keyed batches that do not all fit into Java’s buffer get a warning', () => {
+  const warnings = (keys: number, ...more: string[]) =>
+    presentProducer({ producer: ['batch.size=1048576', ...more], partitions: [48], keys }).producer!.warnings
+  expect(warnings(1_000)).toEqual([expect.stringMatching(/buffer.memory has no room .* 48 partitions/)])
+  expect(
+    [warnings(0), warnings(1_000, 'buffer.memory=67108864'), warnings(1_000, 'compression.codec=lz4')].flat(),
+  ).toEqual([])
+})
+
+test.for([
   ['acks=1\nlinger.ms=soon', /line 2: linger.ms must be an integer from 0 to 10000/],
   ['compression.type=brotli', /compression.type must be one of none, gzip/],
   ['batch.size=$SIZE', /batch.size is a placeholder.*--producer batch.size=VALUE/],
