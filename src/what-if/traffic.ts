@@ -12,8 +12,10 @@ export interface Traffic {
   readonly recordsPerSecond: number
   /** As it is stored, so after compression. */
   readonly recordBytes: number
-  /** Of each broker. */
-  readonly diskBytes: number | undefined
+  /** The sizes of the volumes of each kind of broker, in bytes. Empty if they are unknown. */
+  readonly disks: readonly (readonly number[])[]
+  /** The brokers of each partition, if the topic exists. */
+  readonly assignment: readonly (readonly number[])[] | undefined
   /** A segment is closed at whichever comes first. */
   readonly segment: { readonly bytes: number; readonly ms: number }
 }
@@ -57,19 +59,50 @@ function downTimeOf(rate: number, retention: Retention, { cluster }: Setup): str
   return `one that was up to date may be down for ${long(ms)} before retention can overtake it (${sum}).${offsets}`
 }
 
-function diskUseOf(rate: number, retention: Retention, { diskBytes, segment }: Traffic, { shape }: Setup): string {
-  const replicas = Math.ceil((shape.partitions * shape.replicas) / shape.brokers)
+function diskUseOf(rate: number, retention: Retention, { disks, assignment, segment }: Traffic, setup: Setup): string {
+  const ofBroker = assignment === undefined ? replicasOfFullestBroker(setup) : mostOnOneBroker(assignment)
+  // A replica is on one volume, and Kafka chooses that with the fewest, whatever its size.
+  const [volume] = disks
+    .map((sizes) => ({
+      replicas: Math.ceil(ofBroker / sizes.length),
+      bytes: Math.min(...sizes),
+      isOnly: sizes.length === 1,
+    }))
+    .sort((a, b) => a.bytes / a.replicas - b.bytes / b.replicas)
+  const { replicas = ofBroker, bytes: diskBytes, isOnly = true } = volume ?? {}
+  const fullest = isOnly ? 'the fullest broker' : "the fullest of a broker's volumes"
   const retained = Math.min(retention.bytes, (rate * retention.ms) / 1000)
   const segmentBytes = Math.min(segment.bytes, (rate * segment.ms) / 1000)
   const most = replicas * (retained + segmentBytes)
   const growth = `${counted(replicas, 'replica')} × ${size(rate)}/s`
   const use =
     most === Infinity
-      ? `the fullest broker grows without a limit, by ${growth} = ${size(replicas * rate * 86_400)} a day.`
-      : `the fullest broker keeps up to ${counted(replicas, 'replica')} × (${size(retained)} retained + a segment of ${size(segmentBytes)}) = ${size(most)}.`
+      ? `${fullest} grows without a limit, by ${growth} = ${size(replicas * rate * 86_400)} a day.`
+      : `${fullest} keeps up to ${counted(replicas, 'replica')} × (${size(retained)} retained + a segment of ${size(segmentBytes)}) = ${size(most)}.`
   if (diskBytes === undefined) return use
   if (most <= diskBytes) return `${use} That is ${Math.ceil((100 * most) / diskBytes)}% of its ${size(diskBytes)}.`
   return `${use} Its disk is FULL after ${size(diskBytes)} ÷ (${growth}) = ${long((1000 * diskBytes) / (replicas * rate))}.`
+}
+
+/** Kafka gives each rack one replica of a partition before any gets another, so a broker in a small rack has more than its share. */
+function replicasOfFullestBroker({ shape, given }: Setup): number {
+  const { brokers, partitions, replicas, racks } = shape
+  const rackOfEach: readonly unknown[] =
+    given.brokerRacks ?? Array.from({ length: brokers }, (_, at) => at % (racks ?? 1))
+  let open = [...Map.groupBy(rackOfEach, (rack) => rack).values()].map(({ length }) => length)
+  let ofRack = 0
+  let most = 0
+  for (let round = 1, left = replicas; left > 0; round++) {
+    ofRack += Math.ceil((partitions * Math.min(left, open.length)) / open.length)
+    most = Math.max(most, Math.ceil(ofRack / Math.min(...open)))
+    left -= open.length
+    open = open.filter((count) => count > round)
+  }
+  return most
+}
+
+function mostOnOneBroker(assignment: readonly (readonly number[])[]): number {
+  return Math.max(...[...Map.groupBy(assignment.flat(), (id) => id).values()].map(({ length }) => length))
 }
 
 /** With three digits, in powers of 1000. */

@@ -22,8 +22,7 @@ export function trafficNotes(flags: TrafficFlags, { nodes }: ClusterDescription,
   if (rate === undefined || recordSize === undefined)
     throw wrongUsage('the sums about traffic need both --rate and --record-size')
   const { settings, topicSettings } = read.settings
-  const disks = nodes.flatMap(({ roles, disk }) => (roles.includes('broker') ? (disk?.bytes ?? Number.NaN) : []))
-  const smallest = disks.reduce((a, b) => Math.min(a, b), Infinity)
+  const disks = nodes.filter(({ roles }) => roles.includes('broker')).map(({ disk }) => disk?.volumes ?? [])
   const hours = numberIn(settings['log.roll.hours'])
   const segment = {
     bytes:
@@ -33,8 +32,16 @@ export function trafficNotes(flags: TrafficFlags, { nodes }: ClusterDescription,
       numberIn(topicSettings['segment.ms'] ?? settings['log.roll.ms']) ??
       (hours === undefined ? Number(topicSetting('segment.ms')!.default) : hours * HOUR_MS),
   }
-  const diskBytes = diskSize ?? (Number.isFinite(smallest) ? smallest : undefined)
-  return trafficLines({ recordsPerSecond: rate, recordBytes: recordSize, diskBytes, segment }, read.setup)
+  const known = disks.every(({ length }) => length > 0) ? disks : []
+  const isAsPlaced = [read.shape.partitions, read.shape.replicas].every((each) => !each?.at.startsWith('--'))
+  const traffic = {
+    recordsPerSecond: rate,
+    recordBytes: recordSize,
+    disks: diskSize === undefined ? known : [[diskSize]],
+    assignment: isAsPlaced ? read.topic?.assignment : undefined,
+    segment,
+  }
+  return trafficLines(traffic, read.setup)
 }
 
 /** The search does not read these settings, so nothing has checked them. */

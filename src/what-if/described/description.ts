@@ -53,7 +53,8 @@ export interface NodeDescription {
 export interface Disk {
   /** Whether the files outlive the container. */
   readonly isKept: boolean
-  readonly bytes?: number | undefined
+  /** The size of each volume in bytes. Undefined if one is unknown. */
+  readonly volumes?: readonly number[] | undefined
   readonly at: string
 }
 
@@ -83,7 +84,7 @@ export interface Remarks {
 /** What could not be read or modelled. */
 export interface Unknown extends Gap {
   /** It is no gap if another source gives these, or if the clients use no `transactions`. */
-  readonly about?: 'version' | 'brokers' | 'settings' | 'controllers' | 'topics' | 'transactions'
+  readonly about?: 'version' | 'brokers' | 'settings' | 'controllers' | 'topics' | 'replicas' | 'transactions'
 }
 
 export const NOTHING_DESCRIBED: ClusterDescription = {

@@ -1,7 +1,7 @@
 /** What the partitions of an existing topic say about it. */
 
 import { gap } from '../gap.ts'
-import type { TopicDescription } from './description.ts'
+import type { TopicDescription, Unknown } from './description.ts'
 
 export interface Placed {
   readonly partition: number
@@ -17,7 +17,7 @@ const MOVING =
 const OUT_OF_SYNC =
   'Some replicas are out of sync now, so it takes less than the answers say. They begin with a healthy cluster.'
 
-/** There must be a partition. The weakest stands for the topic. */
+/** There must be a partition. The one with the fewest replicas stands for the topic. */
 export function placementOf(placed: readonly Placed[], at: string) {
   const partitions = placed.toSorted((a, b) => a.partition - b.partition)
   const assignment = partitions.map(({ replicas, adding }) => replicas.filter((id) => !adding.includes(id)))
@@ -28,7 +28,17 @@ export function placementOf(placed: readonly Placed[], at: string) {
     partitions: { value: partitions.length, at },
     replicas: { value: Math.min(...counts), at },
     assignment,
-    caveats: counts.size > 1 ? ['The partitions have different numbers of replicas. The lowest is used.'] : [],
-    unknowns: [isMoving ? gap(MOVING) : [], isInSync ? [] : gap(OUT_OF_SYNC)].flat(),
+    unknowns: [
+      isMoving ? gap(MOVING) : [],
+      isInSync ? [] : gap(OUT_OF_SYNC),
+      counts.size > 1 ? unevenReplicas(counts) : [],
+    ].flat(),
   } satisfies Partial<TopicDescription>
+}
+
+/** Fewer replicas are not weaker in every way: with `acks=1`, only a partition that has a follower loses records when its leader moves. */
+function unevenReplicas(counts: ReadonlySet<number>): Unknown {
+  const [fewest, ...others] = [...counts].sort((a, b) => a - b)
+  const reason = `Not modelled: the partitions with ${others.join(' or ')} replicas. The answers are for those with ${fewest}; ask for each number with --replicas.`
+  return { ...gap(reason, { level: 'routine' }), about: 'replicas' }
 }

@@ -2,7 +2,7 @@
 
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from '../../protocol/constants.ts'
 import { abridged } from '../../render/figures.ts'
-import { type Gap, gap } from '../gap.ts'
+import { type Gap, gap, OF_GROUP } from '../gap.ts'
 import { WhatIfError } from '../options.ts'
 import {
   type ClusterDescription,
@@ -16,6 +16,7 @@ import {
 import { nodeSettingsOf } from './node-settings.ts'
 import { gapsOfRacks } from './rack-gaps.ts'
 import { racksOf, type SourcedShape, shapeOf } from './shape.ts'
+import { unknownControllers } from './unknowns.ts'
 
 /** What the user's options say. */
 export interface Typed {
@@ -39,6 +40,7 @@ export interface TopicPart {
 /** The simulated log of a group's offsets takes these from the brokers. They have these defaults. */
 const OF_OFFSETS = { 'min.insync.replicas': '1', 'unclean.leader.election.enable': 'false' }
 const NAMES_SHOWN = 5
+const USUAL_CONTROLLERS = 3
 
 /** Without a topic, it is a new one with the brokers' defaults. @throws {WhatIfError} if the topic's replicas are unknown */
 export function topicPartOf(cluster: ClusterDescription, topic: TopicDescription | undefined, typed: Typed): TopicPart {
@@ -55,7 +57,12 @@ export function topicPartOf(cluster: ClusterDescription, topic: TopicDescription
   })
   const internal = internalTopicsOf(cluster, ofNodes.settings)
   const settings = merged(withoutDescribed(ofNodes.settings, cluster), internal.settings, typed.settings)
-  const unknowns = [...cluster.unknowns, ...(topic?.unknowns ?? [])]
+  const unknowns = [
+    ...cluster.unknowns,
+    ...(topic?.unknowns ?? []),
+    ...unknownsOfInternalTopics(cluster, topic),
+    ...unknownsOfQuorum(settings),
+  ]
   const open = unknowns.filter((each) => isOpen(each, cluster, { ...typed, shape, settings }))
   const all = [
     ...open,
@@ -109,6 +116,29 @@ function internalTopicsOf({ topics }: ClusterDescription, ofBrokers: Settings) {
   return { settings: merged(Object.fromEntries(known), ofOffsets), pinned: Object.fromEntries(pinned) }
 }
 
+/** The clients depend on these topics too. If their partitions differ, that with the fewest replicas stands for all. */
+function unknownsOfInternalTopics(
+  cluster: ClusterDescription,
+  searched: TopicDescription | undefined,
+): readonly Unknown[] {
+  const of = (name: string, reach: Partial<Unknown>) =>
+    (cluster.topics.find((each) => each.name === name && each !== searched)?.unknowns ?? [])
+      .filter(({ about, reason }) => about === undefined && !cluster.unknowns.some((each) => each.reason === reason))
+      .map((each) => ({ ...each, ...reach, reason: `${each.reason} That concerns ${name}.` }))
+  return [...of(OFFSETS_TOPIC, OF_GROUP), ...of(TRANSACTIONS_TOPIC, { about: 'transactions' })]
+}
+
+/** The addresses of a dynamic quorum (KIP-853) need not be one for each controller, so they can only cast doubt on the default. */
+function unknownsOfQuorum({ 'controller.quorum.bootstrap.servers': servers }: Settings): readonly Unknown[] {
+  const count = servers?.value.match(/[^,\s]+/g)?.length ?? USUAL_CONTROLLERS
+  if (count === USUAL_CONTROLLERS) return []
+  return [
+    unknownControllers(
+      `controller.quorum.bootstrap.servers in ${servers!.at} lists ${count}, and the default is ${USUAL_CONTROLLERS}`,
+    ),
+  ]
+}
+
 /** `given` has the cluster's values too. */
 function isOpen({ about }: Unknown, { nodes, hasAllNodes }: ClusterDescription, given: Typed): boolean {
   const { shape, settings } = given
@@ -120,6 +150,7 @@ function isOpen({ about }: Unknown, { nodes, hasAllNodes }: ClusterDescription, 
     settings: isTypedOut || nodes.some((node) => node.settings !== undefined),
     controllers: (shape.controllers ?? shape.controllerRacks) !== undefined || hasControllers,
     topics: shape.replicas !== undefined,
+    replicas: shape.replicas?.at.startsWith('--'),
     transactions: !given.usesTransactions,
   }
   return about === undefined || !closed[about]

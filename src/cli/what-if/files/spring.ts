@@ -210,6 +210,7 @@ function listenerOf(keys: Keys, settings: Settings) {
   const isOwn = settings['enable.auto.commit']!.value.toLowerCase() === 'false'
   const at = `spring.kafka.listener.ack-mode (${key?.at})`
   const async = keys.get('spring.kafka.listener.asyncacks')
+  const idle = keys.get('spring.kafka.listener.idlebetweenpolls')
   const caveats = [
     ...(mode.startsWith('manual')
       ? [`With ${at}, the answers assume that the listener acknowledges each record after its work.`]
@@ -227,6 +228,9 @@ function listenerOf(keys: Keys, settings: Settings) {
       : []),
     ...(async !== undefined && flag(async.value) !== 'false'
       ? [gap(`Not modelled: acknowledgements out of order (${async.at}).`, OF_GROUP)]
+      : []),
+    ...(idle !== undefined && !/^(0[a-z]*)?$/i.test(filledIn(idle.value, keys).trim())
+      ? [gap(`Not modelled: the listener's sleep between polls (${idle.at}).`, OF_GROUP)]
       : []),
   ]
   return { caveats, unknowns, mode: { 'ack-mode': { value: mode, at } } }

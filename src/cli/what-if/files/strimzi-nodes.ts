@@ -72,7 +72,7 @@ function diskOf(resource: Resource, path: string): Disk | undefined {
   const volumes: readonly Json[] = storage['type'] === 'jbod' ? [storage['volumes']].flat().filter(isObject) : [storage]
   if (volumes.length === 0 || volumes.some(({ type }) => type !== 'ephemeral' && type !== 'persistent-claim'))
     throw refusal(placeAt(resource, path), 'each volume must have the type persistent-claim or ephemeral')
-  const bytes = volumes.reduce((sum, { size, sizeLimit }) => sum + bytesIn(String(size ?? sizeLimit)), 0)
+  const sizes = volumes.map(({ size, sizeLimit }) => bytesIn(String(size ?? sizeLimit)))
   const isKept = volumes.every(({ type }) => type === 'persistent-claim')
-  return { isKept, bytes: bytes > 0 ? bytes : undefined, at: placeAt(resource, path) }
+  return { isKept, volumes: sizes.every((bytes) => bytes > 0) ? sizes : undefined, at: placeAt(resource, path) }
 }

@@ -91,7 +91,7 @@ function topicOf({ text, at }: Line, body: readonly Line[]): ClusterDescription 
   const { topic } = topicIn(pairsIn(configs.replace(/\s+MarkedForDeletion:.*/, ''), at))
   const isWhole = rows.length === Number(count)
   const stated = { partitions: { value: Number(count), at }, replicas: { value: Number(factor), at } }
-  const placement = rows.length === 0 ? { caveats: [], unknowns: [] } : placementOf(placed, at)
+  const placement = rows.length === 0 ? { unknowns: [] } : placementOf(placed, at)
   const cut = gap(
     `Not read: ${Number(count) - rows.length} of the partitions of ${name}, whose lines are missing (${at}).`,
   )

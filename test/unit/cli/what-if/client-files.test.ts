@@ -134,6 +134,7 @@ test('a profile must be known if it changes a setting that matters', async () =>
 
 test.for([
   ['spring.kafka.producer.enable-idempotence=false', 'Not read: spring.kafka.producer.enable-idempotence'],
+  ['spring.kafka.listener.idle-between-polls=2m', 'sleep between polls'],
   ['shop.kafka.acks=0', 'Not read: shop.kafka.acks'],
   ['spring.kafka.listener.ack-mode=count_time', 'Not modelled: spring.kafka.listener.ack-mode'],
   ['spring.config.import=optional:configserver:http://config', 'fetches or imports'],

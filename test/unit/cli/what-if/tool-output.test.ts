@@ -55,6 +55,27 @@ test('a reassignment that is running is a gap, and the replicas before it count'
   expect(open.slice(3)).toEqual([expect.stringContaining('a reassignment that is running')])
 })
 
+const KNOWN = { brokers: 4, controllers: 3, kafkaVersion: '4.4' }
+
+test('partitions with more replicas than the others are a gap, until --replicas chooses a number', async () => {
+  const uneven = topic('orders', '', '1,2,3', '4')
+  expect((await read(uneven, KNOWN)).open).toEqual([expect.stringMatching(/with 3 replicas.* those with 1;/)])
+  expect((await read(uneven, { ...KNOWN, replicas: 3 })).open).toEqual([])
+})
+
+test('an internal topic that is out of sync is a gap for the clients that use it', async () => {
+  const lagging = (name: string) => topic(name, '', '1,2,3').replace('Isr: 1,2,3', 'Isr: 1')
+  const text = ORDERS + lagging('__consumer_offsets') + lagging('__transaction_state')
+  expect((await read(text, KNOWN)).gaps).toMatchObject([
+    {
+      reason: expect.stringMatching(/out of sync.* __consumer_offsets/),
+      questions: ['skipped', 'handledTwice', 'readsStop'],
+    },
+  ])
+  const { open } = await read(text, { ...KNOWN, producer: ['transactional.id=a'] })
+  expect(open).toContainEqual(expect.stringMatching(/out of sync.* __transaction_state/))
+})
+
 test('one topic that cannot be searched refuses the review of all, and is named', async () => {
   await expect(read(ORDERS + topic('wide', '', '1,2,3,4,5,6,7'))).rejects.toThrow(/the topic wide .* from 1 to 6/)
 })
