@@ -49,6 +49,12 @@ interface FinishedRead {
   readonly isTooLarge: boolean
 }
 
+/**
+ * Why a fetch reads. After `due`, it responds with whatever it finds. A `trial` counts only if it yields `minBytes`, and so does a
+ * `refusal` of a partition, if that has ended before the partition's turn.
+ */
+type Occasion = 'due' | 'trial' | 'refusal'
+
 /** Streaming from disk pays off only for at least a piece divided by this. */
 const STREAMING_DIVISOR = 4
 
@@ -71,8 +77,7 @@ export class FetchOperation implements DelayedOperation {
   #gathered: Fetched[] = []
   #bytes = 0
   #gathering = false
-  /** Whether the current read counts only if it yields `minBytes`. */
-  #isTentative = false
+  #occasion: Occasion = 'due'
   #timeIsUp: boolean
   readonly #memory: FetchMemory
   #isAbandoned = false
@@ -103,10 +108,10 @@ export class FetchOperation implements DelayedOperation {
   }
 
   start(): void {
-    if (this.#isDue()) return this.#gather()
+    const occasion = this.#occasionNow()
+    if (occasion !== undefined) return this.#gather(occasion)
     // The first batch may exceed its partition's limit (KIP-74), and only a read can tell whether it reaches `minBytes`.
-    this.#isTentative = this.#targets.some(({ maxBytes }) => maxBytes < this.#limits.minBytes)
-    if (this.#isTentative) this.#gather()
+    if (this.#targets.some(({ maxBytes }) => maxBytes < this.#limits.minBytes)) this.#gather('trial')
     else this.#wait()
   }
 
@@ -119,20 +124,19 @@ export class FetchOperation implements DelayedOperation {
 
   /** Called by the purgatory when a partition has changed. Starts reading if the fetch is due. */
   tryComplete(): boolean {
-    if (!this.#isDue()) return false
-    this.#gather()
-    return true
+    const occasion = this.#occasionNow()
+    if (occasion !== undefined) this.#gather(occasion)
+    return occasion !== undefined
   }
 
   expire(): void {
     this.#timeIsUp = true
-    this.#gather()
+    this.#gather('due')
   }
 
   /** Reads if the fetch is due, and otherwise waits. */
   #readOrWait(): void {
-    if (this.#isDue()) this.#gather()
-    else this.#wait()
+    if (!this.tryComplete()) this.#wait()
   }
 
   #wait(): void {
@@ -143,29 +147,30 @@ export class FetchOperation implements DelayedOperation {
   }
 
   /**
-   * Whether to respond now: enough bytes are available, there is something to report at once, or there is nothing to
-   * wait for.
+   * Undefined unless enough bytes are available, there is something to report at once, or there is nothing to wait
+   * for.
    */
-  #isDue(): boolean {
-    if (this.#timeIsUp || this.#targets.length === 0 || this.#limits.minBytes <= 0) return true
+  #occasionNow(): Occasion | undefined {
+    if (this.#timeIsUp || this.#targets.length === 0 || this.#limits.minBytes <= 0) return 'due'
     let bytes = 0
     for (const target of this.#targets) {
       const partition = this.#partitionOf(target)
-      if (typeof partition === 'number' || this.#refusal(target, partition) !== undefined) return true
+      if (typeof partition === 'number' || this.#refusal(target, partition) !== undefined) return 'refusal'
       if (this.#isHeldBack(partition)) continue
       const end = partition.readableEnd(this.#limits.reader)
       const available = availableBytes(partition.log.segments, target.fetchOffset, end)
-      if (available === 'many') return true
+      if (available === 'many') return 'due'
       bytes += Math.min(available, target.maxBytes)
     }
-    return bytes >= this.#limits.minBytes
+    return bytes >= this.#limits.minBytes ? 'due' : undefined
   }
 
-  #gather(): void {
+  #gather(occasion: Occasion): void {
     assert(!this.#gathering, 'a fetch gathers once at a time')
     assert(this.#memory.isEmpty, 'a fetch begins with nothing')
     this.#cancelWait = undefined
     this.#gathering = true
+    this.#occasion = occasion
     this.#bytes = 0
     this.#notStreamable = NONE
     this.#readOn()
@@ -344,12 +349,11 @@ export class FetchOperation implements DelayedOperation {
   #gatheredAll(): void {
     this.#gathering = false
     const hasUrgent = this.#gathered.some(isUrgent)
-    const wasTentative = this.#isTentative
-    this.#isTentative = false
+    const { minBytes } = this.#limits
     // Any read may have found no batch below the end, because the log is compacted or has changed.
-    const isTooLittle = this.#bytes < (wasTentative ? this.#limits.minBytes : Math.min(this.#limits.minBytes, 1))
+    const isTooLittle = this.#bytes < (this.#occasion === 'due' ? Math.min(minBytes, 1) : minBytes)
     if (isTooLittle && !hasUrgent && !this.#timeIsUp && this.#targets.length > 0) {
-      const hasChanged = this.#gathered.some((one) => this.#hasChangedSince(one))
+      const hasChanged = this.#occasion === 'refusal' || this.#gathered.some((one) => this.#hasChangedSince(one))
       this.#drop()
       return hasChanged ? this.#readOrWait() : this.#wait()
     }

@@ -26,12 +26,14 @@ let rewrites: number
 let startOffset: number
 let readableEnd: number
 let problem: FetchProblem | undefined
+let firstRefused: number
 
 beforeEach(() => {
   rewrites = 0
   startOffset = 0
   readableEnd = 10
   problem = undefined
+  firstRefused = 0
   machine = new SimulatedMachine()
   budget = new ByteBudget(1000)
   reads = []
@@ -65,7 +67,7 @@ function fetch(
     highWatermark: 10,
     readableEnd: () => readableEnd,
     endOfRead: () => readableEnd,
-    fetchProblem: () => problem,
+    fetchProblem: ({ partition }: FetchTarget) => (partition >= firstRefused ? problem : undefined),
     codeOfFailedRead: () => errorCode.KAFKA_STORAGE_ERROR,
     asLeader: { replicaInRack: () => undefined },
   })
@@ -230,6 +232,17 @@ describe('a fetch that has read too little', () => {
     problem = { errorCode: errorCode.FENCED_LEADER_EPOCH }
     finishRead(100)
     expect(answers).toEqual([[0]])
+  })
+
+  it('waits if the error that made it read has ended before the turn of its partition', () => {
+    const answers: number[][] = []
+    problem = { errorCode: errorCode.OFFSET_OUT_OF_RANGE }
+    firstRefused = 1
+    fetch(2, answers, 400, waiting)
+    problem = undefined
+    finishRead(100)
+    finishRead(100)
+    expect([answers, reads]).toEqual([[], []])
   })
 
   it('reads again at once if enough has become readable during the read', () => {
