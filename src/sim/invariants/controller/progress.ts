@@ -11,8 +11,8 @@ import { candidatesOf, describePartition, isReady } from './listeners.ts'
 
 interface Wait {
   readonly sinceUs: number
-  /** When it was first found to be too long. Requests that arrive later queue behind the decision. */
-  overdueUs?: number
+  /** When it was first found to be too long, since the last slice. Requests that arrive later queue behind the next one. */
+  overdueUs?: number | undefined
 }
 
 /** The state holds the wait for each decision of a controller's term, by subject. */
@@ -21,6 +21,11 @@ export const timelyDecisions = protocolRule('L4 the controller acts in time', {
     'An undisturbed controller fences a silent broker after the session timeout, elects leaders at its intervals, and keeps the metadata log moving.',
   source: 'KIP-631; KIP-835',
   initial: () => new WeakMap<Term, ReadonlyMap<string, Wait>>(),
+  // A decision changes many partitions in slices, and each of them queues behind the requests that are waiting.
+  ControllerDecided(waits, { term, records }) {
+    if (records.some(({ type }) => type === 'PartitionChangeRecord'))
+      for (const wait of waits.get(term)?.values() ?? []) wait.overdueUs = undefined
+  },
   NodeTick: (waits, { node }, model) => {
     const term = model.controllers.termAt(node)
     if (term === undefined) return undefined

@@ -204,6 +204,18 @@ describeCases(timelyDecisions, create, [
     },
     'has not fenced the silent broker 1',
   ],
+  [
+    'its next slice does',
+    (it) => {
+      const respond = it.ask(apis.createAcls, { creations: [] })
+      it.pass(SESSION_MS + 2000)
+      it.ask(apis.createAcls, { creations: [] })
+      respond({})
+      it.commitMetadata(change({ leader: 2 }))
+      it.pass(1000)
+    },
+    null,
+  ],
 ])
 
 describeCases(
