@@ -14,7 +14,7 @@ import { renderTerminal } from './render-terminal.mjs'
 
 const MUTANT = 'chaos --mutant kafka-3968-directory-not-synced --seed 85 --seeds 1'
 /** The bug that the reader of the chaos tutorial writes, in the run that catches it there. */
-const TUTORIAL_BUG = 'chaos --mutant jepsen-2013-acknowledged-alone --default-plans --seed 2 --seeds 1'
+const TUTORIAL_BUG = 'chaos --mutant jepsen-2013-acknowledged-alone --default-plans --seed 7 --seeds 1'
 const SCENE = '#lesson=brokers&task=failover&kill=1@8000&at=14000'
 
 const stored = (path) => JSON.parse(readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8'))
