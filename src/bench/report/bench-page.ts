@@ -69,7 +69,7 @@ const FIRST_STYLE = `h1 { font-size: clamp(1rem, 4vw, 1.2rem); overflow-wrap: an
 .first figure { max-width: none; } .first .unit { flex-basis: 100%; } .first .answer { margin: .5rem 0 0; }
 .first > .settings { flex: 1 1 19rem; border: 1px solid var(--line); border-radius: .4rem; padding: .7rem 1rem; break-inside: avoid; }
 .settings dl { display: block; margin: 0; } .settings dt { color: inherit; font-weight: 600; margin-top: .7rem; } .settings pre { margin: .2rem 0 0; padding: .5rem .8rem; user-select: all; }
-@media screen and (max-width: 40rem) { .first > .settings { order: -1; } } @media print { .first { display: block; } }
+@media screen and (max-width: 40rem) { h1 { font-size: .9rem; } .first > .settings { order: -1; } } @media print { .first { display: block; } }
 `
 
 function adviceSection(benchmark: ClusterBenchmark): string {
