@@ -1,8 +1,8 @@
 /** End-to-end latency by load. The figures of short runs are only in the tables, because one stall decides their percentiles. */
 
-import { isDeepStrictEqual } from 'node:util'
 import type { ClusterBenchmark, LatencyResult } from '../../cluster/cluster-benchmark.ts'
 import { LATENCY_RUN_MS_MIN } from '../../cluster/settings.ts'
+import { basePoint, pointKey } from '../../cluster/sweep-points.ts'
 import { isGeneratorLate, percentileOf, scaled } from '../results.ts'
 import { batchesOf, listed, percent, rate, rough, withInterval } from '../units.ts'
 import { byTarget, onOneScale, pointOf, type Question } from './question.ts'
@@ -39,10 +39,11 @@ export function loadQuestion(benchmark: ClusterBenchmark): Question | undefined 
 }
 
 /** The 99th percentiles of two targets at the same rate, for the headline. Empty if they were not both measured. */
-export function fixedRateSentence({ fixedRate = [], throughput }: ClusterBenchmark): readonly string[] {
+export function fixedRateSentence(benchmark: ClusterBenchmark): readonly string[] {
+  const { fixedRate = [] } = benchmark
   const [mine, theirs] = fixedRate
   if (mine === undefined || theirs === undefined) return []
-  const where = `at ${rate(theirs.offeredPerSecond)} records per second with ${batchesOf(mine.shape.batchBytes)}${shareOfRate(theirs, throughput)}`
+  const where = `at ${rate(theirs.offeredPerSecond)} records per second with ${batchesOf(mine.shape.batchBytes)}${shareOfRate(theirs, benchmark)}`
   const behind = fixedRate.flatMap(({ target, keptUp }) => (keptUp ? [] : target))
   if (behind.length > 0)
     return [`Latency was not compared: ${where}, ${listed(behind)} did not keep up while consumers read.`]
@@ -71,10 +72,9 @@ export function stallOf({ target, endToEnd }: LatencyResult): string | undefined
 }
 
 /** The load was set to half of a rate from early runs, which can be far from the mean that the report shows. */
-function shareOfRate(load: LatencyResult, throughput: ClusterBenchmark['throughput']): string {
-  const point = throughput.find(
-    ({ target, acks, shape }) => target === load.target && acks === load.acks && isDeepStrictEqual(shape, load.shape),
-  )
+function shareOfRate(load: LatencyResult, { settings, throughput }: ClusterBenchmark): string {
+  const key = pointKey({ ...basePoint(settings), shape: load.shape, acks: load.acks })
+  const point = throughput.find((each) => each.target === load.target && pointKey(each) === key)
   if (point === undefined) return ''
   return ` (${percent(load.offeredPerSecond / scaled(point.produceRecords).median)} of the rate of ${load.target})`
 }
