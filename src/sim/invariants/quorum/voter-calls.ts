@@ -40,7 +40,7 @@ type Call = Asked & {
 
 export const voterCalls = protocolRule('S6 voters change as requested', {
   statement:
-    'Each voter set is exactly what a valid request has asked for, a new voter has caught up, and a new address has responded. A request succeeds only with its effect. A refusal has its cause, and changes nothing.',
+    'Each voter set is exactly what a valid request has asked for, a new voter has caught up, and a new address has responded. A request succeeds only with its effect. A refusal has its cause, tells nothing of an uncommitted voter set, and changes nothing.',
   source: 'KIP-853; KIP-1186; KAFKA-20661',
   initial: () => new Map<object, Call>(),
   ControllerRequestStarted(calls, { node, api, request }, model) {
@@ -204,6 +204,9 @@ function refusalProblem(call: Call, code: number, model: Model): Finding {
   if (code === errorCode.KAFKA_STORAGE_ERROR) return !model.node(node).mayBlameDisk(call.arrivedUs) && 'its disk works'
   const notYet = isUpgrade ? errorCode.INVALID_UPDATE_VERSION : errorCode.REQUEST_TIMED_OUT
   if (code === notYet) return isActive && !mayHaveToWait(call, model) && 'nothing delays the change'
+  const tellsOfVoters = code === errorCode.DUPLICATE_VOTER || code === errorCode.VOTER_NOT_FOUND
+  if (tellsOfVoters && model.voterSets.at(node).offset >= model.quorum.highWatermark)
+    return 'its voter set is not committed'
   const flaws = flawsOf(call, model)
   return (
     !flaws.includes(code) &&

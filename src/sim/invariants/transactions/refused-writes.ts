@@ -31,13 +31,13 @@ export const verificationCodes: readonly number[] = [
 /** The state has the time at which each replica last appended a batch or a marker of each producer, or was loaded or truncated. */
 export const refusedWrites = protocolRule('S30 transactional produces', {
   statement:
-    'A transactional batch fails its verification only if its transaction has ended, lacks its partition, or belongs to another producer or epoch. The error is one that the version of the request knows. ' +
+    'A transactional batch fails its verification only if its transaction has ended, lacks its partition, or belongs to another producer or epoch. The error is one that the version of the request knows, and a producer that the log has fenced learns that. ' +
     'A marker is fenced only by a later epoch of its producer or coordinator, or if it has version 2 and would end the next transaction.',
   source: 'KIP-98; KIP-890; KIP-1228; KAFKA-19999',
   scope: 'node',
   initial: () => new Map<string, number>(),
   BatchAppended(changedUs, { replica, batch: { header } }, { nowUs }) {
-    if (header.isTransactional) changedUs.set(`${replica.name}/${header.producerId}`, nowUs)
+    if (header.producerId >= 0) changedUs.set(`${replica.name}/${header.producerId}`, nowUs)
     if (header.isControl) changedUs.set(`${replica.name}/${header.producerId}/marker`, nowUs)
   },
   LogLoaded: (changedUs, { replica }, { nowUs }) => void changedUs.set(replica.name, nowUs),
@@ -54,8 +54,14 @@ export const refusedWrites = protocolRule('S30 transactional produces', {
       (code === errorCode.CONCURRENT_TRANSACTIONS && command.kind === 'verify')
     if (isUnknown) return `${refused}, which that version does not know`
     const lastUs = Math.max(changedUs.get(name) ?? -1, changedUs.get(`${name}/${command.producerId}/marker`) ?? -1)
-    const isFenced = (producers.get(command.producerId)?.last.producerEpoch ?? -1) > command.producerEpoch
-    if (!fatalCodes.includes(code) || lastUs >= atUs || isFenced || mayBeRefused(model, command, atUs)) return true
+    if (!fatalCodes.includes(code) || lastUs >= atUs) return true
+    const producer = producers.get(command.producerId)
+    if (producer !== undefined && producer.last.producerEpoch > command.producerEpoch) {
+      const isNews = producer.mayBeForgotten || (changedUs.get(`${name}/${command.producerId}`) ?? -1) >= atUs
+      if (isNews || code === errorCode.INVALID_PRODUCER_EPOCH) return true
+      return `${refused} instead of INVALID_PRODUCER_EPOCH, although its log has epoch ${producer.last.producerEpoch}`
+    }
+    if (mayBeRefused(model, command, atUs)) return true
     // The leader forgets a verification as it forgets a producer.
     const expirationUs = node.setting('producer.id.expiration.ms') * 1000
     if (node.mayHaveWaited(atUs, expirationUs) || node.quietSinceUs(['clock']) >= atUs) return undefined

@@ -227,7 +227,7 @@ export const overlappingVoterChanges: Mutant = {
   source: 'Raft thesis §4.1',
   fault: 'two changes of the voters at once',
   topology: { controllers: 3, brokers: 0, changesVoters: true },
-  invariants: ['S6 voters change one at a time'],
+  invariants: ['S6 voters change one at a time', 'S6 voters change as requested'],
   replace: () => ({ quorum: { mayChangeVoters: () => true } }),
 }
 

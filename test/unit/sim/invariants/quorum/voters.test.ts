@@ -104,3 +104,27 @@ test('a sole voter may restart before it has persisted that it leads', async () 
   const { violations, struck } = await simulate(plan, nodeHost())
   expect([violations, struck.get('process-kill')]).toEqual([[], 2])
 })
+
+test.each([
+  [null, []],
+  ['raft-overlapping-voter-changes', [expect.stringContaining('its voter set is not committed')]],
+])('an unknown voter is removed before the last change is committed, with the mutant %s', async (mutant, messages) => {
+  const appended = { on: 'event', type: 'VotersAdopted', nth: 1, node: 'leader' } as const
+  const plan: Plan = {
+    ...idle,
+    mutant,
+    nodes: [1, 2].map((id) => ({ id, roles: ['controller'] })),
+    initialVoters: 1,
+    faults: [
+      { id: 1, node: 2, trigger: { on: 'time', atMs: 1000 }, strike: { kind: 'voter-addition' } },
+      {
+        id: 2,
+        after: 1,
+        trigger: appended,
+        strike: { kind: 'invalid-requests', requests: ['removal-of-other-directory'] },
+      },
+    ],
+  }
+  const { violations } = await simulate(plan, nodeHost())
+  expect(violations.map(({ message }) => message)).toEqual(messages)
+})

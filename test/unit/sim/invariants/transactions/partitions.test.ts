@@ -308,6 +308,18 @@ describe('refused batches', () => {
     expect(opened().produce('second', 1).refuse(INVALID_PRODUCER_EPOCH).violation).toBeUndefined()
   })
 
+  test('a producer that the log has fenced learns that, unless the batch came first', () => {
+    const { INVALID_TXN_STATE } = errorCode
+    const fenced = () => opened().produce('successor', 1).append().pass(1)
+    expect(fenced().produce('late').refuse(INVALID_PRODUCER_EPOCH).violation).toBeUndefined()
+    expect(fenced().produce('late').refuse(INVALID_TXN_STATE).violation).toContain('although its log has epoch 1')
+
+    const scene = opened()
+    const overtaken = scene.produce('late')
+    scene.produce('successor', 1).append()
+    expect(overtaken.refuse(INVALID_TXN_STATE).violation).toBeUndefined()
+  })
+
   test('after the transaction, only a batch of the old protocol is refused', () => {
     const ended = () => opened().finish('abort')
     expect(ended().produce('second').refuse(TRANSACTION_ABORTABLE).violation).toBeUndefined()
