@@ -4,7 +4,7 @@
  * Generated plans mostly have small limits and short timeouts, so they do not show that the checks hold for a user's own file.
  */
 
-import { spawnSync } from 'node:child_process'
+import { execFile } from 'node:child_process'
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { LedgerSummary } from '../../src/search/ledger/summary.ts'
@@ -24,13 +24,13 @@ endWhenInterrupted()
 let failures = 0
 let cpuMs = 0
 for (let file = 0; file < files; file++) {
-  const { total } = campaign(from + file * seeds)
+  const { total } = await campaign(from + file * seeds)
   failures += total.failures
   cpuMs += total.cpuMs
   print(`${failures} of ${(file + 1) * seeds} seeds have failed, in ${(cpuMs / 60_000).toFixed(1)} CPU minutes.`)
 }
 
-function campaign(first: number): LedgerSummary {
+async function campaign(first: number): Promise<LedgerSummary> {
   const folder = join(out, `${first}`)
   rmSync(folder, { recursive: true, force: true })
   mkdirSync(folder, { recursive: true })
@@ -39,7 +39,7 @@ function campaign(first: number): LedgerSummary {
   const search = ['--config', config, '--seed', `${first}`, '--seeds', `${seeds}`, '--jobs', '1', '--keep-going']
   const kept = ['--state', join(folder, 'ledger'), '--report', join(folder, 'report')]
   const args = [join(ROOT, 'bin/samsa.js'), 'chaos', ...search, ...kept, '--json', '-']
-  const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8', maxBuffer: 2 ** 28 })
+  const { status, stdout, stderr } = await run(args)
   if (stdout === '') throw new Error(`The campaign with ${config} gave no result:\n${stderr}`)
   const { ledger } = JSON.parse(stdout) as { ledger: LedgerSummary }
   if (status === 0) rmSync(folder, { recursive: true })
@@ -49,4 +49,15 @@ function campaign(first: number): LedgerSummary {
     for (const { check, first: seen, message } of ledger.causes) print(`  seed ${seen.seed}, ${check}: ${message}`)
   }
   return ledger
+}
+
+function run(args: readonly string[]): Promise<{ status: unknown; stdout: string; stderr: string }> {
+  return new Promise((resolve) => {
+    const stop = () => child.kill()
+    const child = execFile(process.execPath, args, { maxBuffer: 2 ** 28 }, (error, stdout, stderr) => {
+      process.off('exit', stop)
+      resolve({ status: error === null ? 0 : error.code, stdout, stderr })
+    })
+    process.once('exit', stop)
+  })
 }

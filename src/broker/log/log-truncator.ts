@@ -36,6 +36,7 @@ export class LogTruncator {
   readonly #log: TruncatedLog
   #latest: Promise<void> | undefined
   #startBeforeRestart: number | undefined
+  #announcedRestart: number | undefined
 
   constructor(parts: LogParts, log: TruncatedLog) {
     this.#parts = parts
@@ -50,6 +51,11 @@ export class LogTruncator {
   /** The previous start offset, while the log has restarted but that is not durable yet. */
   get startBeforeRestart(): number | undefined {
     return this.#startBeforeRestart
+  }
+
+  /** The offset of a restart in progress that the next load must complete (`recovery/restart-recovery.ts`). */
+  get announcedRestart(): number | undefined {
+    return this.#announcedRestart
   }
 
   truncate(endOffset: number, saveAs?: SavedKind): Promise<void> {
@@ -115,6 +121,13 @@ export class LogTruncator {
       // The next start would conclude that the log has lost its first segments, and discard whatever is appended from now on.
       throw this.#log.access.failedWith(error, 'permanently')
     }
+    this.#announcedRestart = undefined
+  }
+
+  /** A replica that restarts at its log end may be in sync, so no crash may leave it with an earlier end. */
+  async #announceRestart(offset: number): Promise<void> {
+    this.#announcedRestart = offset
+    await whenThereIsRoom(this.#parts.world, () => persistCheckpoints(this.#parts))
   }
 
   #truncated(startOffset: number): Truncated & LogParts {
@@ -171,6 +184,8 @@ export class LogTruncator {
       // Trace first: from here on, a crash may either remove or keep the truncated records.
       if (observer.watching) observer.tell(event)
       if (saveAs !== undefined) await this.#saveLaterSegments(cut, saveAs)
+      if (cut.isRestart && cut.endOffset === this.#endOffset && cut.endOffset > this.#log.startOffset())
+        await this.#announceRestart(cut.endOffset)
       let last: Segment
       try {
         last = prepareCut(parts, cut)

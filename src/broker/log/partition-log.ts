@@ -99,6 +99,10 @@ export class PartitionLog {
     return this.#truncator.startBeforeRestart ?? this.#startOffset
   }
 
+  get announcedRestart(): number | undefined {
+    return this.#truncator.announcedRestart
+  }
+
   /** The offset the next record gets. */
   get endOffset(): number {
     return this.#segments.active.endOffset
@@ -315,8 +319,8 @@ export class PartitionLog {
 
   /**
    * Removes all records and restarts the log at `offset`, because something durable outside the log replaces them.
-   * Records from that offset on are truncated first. Resolves when the removal is durable. @throws {DiskError} as
-   * `truncate` does.
+   * Records from that offset on are truncated first. Resolves when the removal is durable. If the log has reached
+   * `offset`, no crash leaves it with an earlier end. @throws {DiskError} as `truncate` does.
    */
   beginAt(offset: number, saveAs?: SavedKind): Promise<void> {
     return this.#truncator.beginAt(offset, saveAs)

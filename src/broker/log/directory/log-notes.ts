@@ -9,6 +9,7 @@
  * #gaps#orders 0 81920          the offsets may have gaps; after a clean shutdown the size of the segments, and otherwise 0
  * #adjacent.0#orders 0 4711     from offset 0 to 4711, the gaps are only inside of segments
  * #flushed#orders 0 4700        the flushed batches end here, if a truncation has left the recovery point inside a gap
+ * #restart#orders 0 4711        the log is being emptied, to begin again at this offset
  * #aborted.4000#orders 0 77123  the digest of the transaction index of segment 4000
  * ```
  *
@@ -29,6 +30,8 @@ export interface LogNotes {
   readonly adjacent: { readonly from: number; readonly until: number }
   /** The end of the flushed batches, if the recovery point is inside the gap after them. */
   readonly flushedEnd: number | undefined
+  /** The offset of a restart that may be incomplete. */
+  readonly restartOffset: number | undefined
   /** By the base offsets of the segments that begin below the recovery point and have aborted transactions. */
   readonly abortedDigests: ReadonlyMap<number, number>
 }
@@ -42,8 +45,9 @@ export function ownerOf(entry: string): string {
 
 /** The entries with the notes about a log. */
 export function* noteEntries(log: PartitionLog, isStopping: boolean): Generator<[string, number], void> {
-  const { directory, startToCheckpoint, segments, recoveryPoint, certainEnd } = log
+  const { directory, startToCheckpoint, segments, recoveryPoint, certainEnd, announcedRestart } = log
   if (startToCheckpoint > 0) yield [`#start#${directory}`, startToCheckpoint]
+  if (announcedRestart !== undefined) yield [`#restart#${directory}`, announcedRestart]
   if (log.mayHaveGaps && log.endOffset > 0) {
     yield [`#gaps#${directory}`, isStopping ? bytesFrom(segments, log.startOffset) : 0]
     const afterGap = segments.findLast(({ baseOffset }, at) => at > 0 && segments[at - 1]!.batchesEnd < baseOffset)
@@ -72,6 +76,7 @@ export function parseNotes(entries: ReadonlyMap<string, number>): LogNotes {
     bytes: values.get('gaps') ?? 0,
     adjacent: { from, until },
     flushedEnd: values.get('flushed'),
+    restartOffset: values.get('restart'),
     abortedDigests: new Map(byOffset('aborted.')),
   }
 }

@@ -45,12 +45,16 @@ import type { LoadOptions } from './load-options.ts'
 import { LogFiles } from './log-files.ts'
 import { LostRecords } from './lost-records.ts'
 import { recoverProducers } from './producer-recovery.ts'
+import { completeRestart } from './restart-recovery.ts'
 import { recoverSegment, type SegmentRecovery, trustSegment } from './segment-loader.ts'
 import { TransactionRecovery } from './transaction-recovery.ts'
 
 /** @throws {DiskError} if a file cannot be read or synced. */
 export async function loadLog(options: LoadOptions): Promise<PartitionLog> {
-  return new LogLoader(options).load()
+  const restartOffset = options.notes?.restartOffset
+  if (restartOffset === undefined) return new LogLoader(options).load()
+  await completeRestart(options, restartOffset)
+  return new LogLoader({ ...options, startOffset: Math.max(options.startOffset, restartOffset) }).load()
 }
 
 class LogLoader {

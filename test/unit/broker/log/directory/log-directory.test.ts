@@ -97,6 +97,48 @@ describe('a clean stop', () => {
   })
 })
 
+describe.each(['kill', 'powerLoss'] as const)('a log that restarts at its end, after a %s', (how) => {
+  async function flushedLog(): Promise<PartitionLog> {
+    const log = (await machine.run(start())).create('orders-0', topicId, config)
+    const batches = [0, 1, 2].map((baseSequence) => ({ producerId: 7, producerEpoch: 0, baseSequence }))
+    replicate(log, batches, 2)
+    await flush(machine, log)
+    return log
+  }
+
+  async function loaded() {
+    machine.crash(how)
+    machine.startProcess()
+    const directory = await machine.run(open())
+    const logs: PartitionLog[] = []
+    await machine.run(directory.start(async () => void logs.push(await directory.load('orders-0', config))))
+    const { startOffset, endOffset, producers, epochs } = logs[0]!
+    return `[${startOffset}, ${endOffset}), ${producers.size} producers, epochs ${epochs.entries.map(({ epoch }) => epoch)}`
+  }
+
+  it('at any step is whole or empty, and ends where it did', async () => {
+    const outcomes = new Set<string>()
+    for (let events = 0, isDone = false; !isDone; events++) {
+      machine = new SimulatedMachine(events)
+      void (await flushedLog()).beginAt(3).then(() => {
+        isDone = true
+      })
+      await machine.runEvents(events)
+      outcomes.add(await loaded())
+    }
+    expect([...outcomes]).toEqual(['[0, 3), 1 producers, epochs 2', '[3, 3), 0 producers, epochs '])
+  })
+
+  it('keeps what it has appended since', async () => {
+    const log = await flushedLog()
+    await machine.run(log.beginAt(3))
+    replicate(log, [{ producerId: 8, producerEpoch: 0, baseSequence: 0 }], 3)
+    await flush(machine, log)
+    expect(text(machine.peek('recovery-point-offset-checkpoint'))).toContain('#restart#orders 0 3')
+    expect(await loaded()).toBe('[3, 4), 1 producers, epochs 3')
+  })
+})
+
 describe('the clean-shutdown marker', () => {
   it('is written by a stop, and durably removed before anything is loaded', async () => {
     const first = await machine.run(start())
