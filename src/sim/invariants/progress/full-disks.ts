@@ -32,13 +32,14 @@ export const writableWithRoom = guarantee('L1 a partition is writable while enou
       if (!state.replicas.includes(node.id) || withRoom.length < (model.logs.get(key)?.minInSync ?? 1)) return undefined
       const obstacle = obstacleOf(model, node, key, state)
       if (obstacle === undefined) return true
-      const sinceUs = model.nowUs - waits.measure(model, node, `${key}/${listed(withRoom)}/${term.startedUs}`)
-      if (!node.isOverdue(sinceUs, allowedUs, [...model.voters, ...state.isr], ALL_BUT_SPACE)) return undefined
       const lacksRoom = (id: number): boolean => lacksRoomForMetadata(model.node(id), term.node)
       const isStuck =
         lacksRoom(term.node.id) ||
         2 * model.voters.filter(lacksRoom).length >= model.voters.length ||
         [node.id, state.leader].some((id) => lacksRoom(id) && !isInformed(model, model.node(id), term.node, key))
+      const situation = [key, listed(withRoom), term.startedUs, isStuck].join('/')
+      const sinceUs = model.nowUs - waits.measure(model, node, situation)
+      if (!node.isOverdue(sinceUs, allowedUs, [...model.voters, ...state.isr], ALL_BUT_SPACE)) return undefined
       if (model.isExcused('a full disk that stops a partition', isStuck)) return undefined
       const partition = model.metadata.nameOf(state)
       const although = `its in-sync replicas with room are ${listed(withRoom)}`
