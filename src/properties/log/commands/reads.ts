@@ -109,7 +109,7 @@ function fetchCommitted(target: Target, read: Pick<LogRead, 'offset' | 'upTo' | 
   const isRewritten = log.watchRewrites(offset)
   const hasEnded = (error: DiskError | undefined) => {
     if (error !== undefined) checkError(target, error, isUntouched())
-    return error !== undefined || held.role === 'none' || offset < log.startOffset
+    return error !== undefined || held.role === 'none' || offset < log.startOffset || replica.awaitsCut
   }
   const onRead = machine.process.once('a read', (error: DiskError | undefined, records: Uint8Array) => {
     if (hasEnded(error)) return
