@@ -7,11 +7,10 @@
  */
 
 import type { SweepPoint } from '../cluster/cluster-benchmark.ts'
-import { pointKey } from '../cluster/sweep-points.ts'
 import { meansOfRounds } from '../figures/estimate.ts'
 import { RatioIntervals } from '../figures/ratio-interval.ts'
 import type { Interval } from '../figures/statistics.ts'
-import { type Figure, MEASURES, type Measure, type PooledValue } from './figure.ts'
+import { type Figure, figureKey, MEASURES, type Measure, type PooledValue } from './figure.ts'
 
 /** The changes that fail a comparison. */
 const REGRESSIONS = ['regression', 'missing', 'fell behind'] as const
@@ -146,8 +145,4 @@ function changeOf(leastLoss: number, worstLoss: number, threshold: number): Chan
 
 function byKey(all: readonly Figure[]): ReadonlyMap<string, Figure> {
   return new Map(all.map((figure) => [figureKey(figure), figure]))
-}
-
-function figureKey({ measure, point, detail }: Figure): string {
-  return [measure, pointKey(point), detail].join()
 }

@@ -1,6 +1,7 @@
 /** The figures of a saved benchmark, in the form in which they are compared. */
 
 import type { SweepPoint } from '../cluster/cluster-benchmark.ts'
+import { pointKey } from '../cluster/sweep-points.ts'
 
 /**
  * More is worse for a cost, and better for the others. A noisy measure has dozens of figures from a few short runs. One of their
@@ -45,4 +46,9 @@ export interface Figure {
   readonly fellBehind?: boolean
   /** Whether the other benchmark was asked to measure it too, and could have. */
   readonly isExpected: boolean
+}
+
+/** Equal for the same figure of two benchmarks. */
+export function figureKey({ measure, point, detail }: Figure): string {
+  return [measure, pointKey(point), detail].join()
 }

@@ -1,8 +1,9 @@
 /** `samsa bench compare`: compares two saved benchmarks, and fails on a regression. */
 
 import { type Comparison, compareResults, isRegression, isUndecided } from '../../bench/compare/compare-results.ts'
-import type { Measure } from '../../bench/compare/figure.ts'
+import type { Figure, Measure } from '../../bench/compare/figure.ts'
 import { figuresOf } from '../../bench/compare/figures-of.ts'
+import { slowdownOf, withoutSlowdown } from '../../bench/compare/machine-speed.ts'
 import { newFailures } from '../../bench/compare/new-failures.ts'
 import { comparisonLines } from '../../bench/report/comparison.ts'
 import {
@@ -26,14 +27,16 @@ const HEADLINE: readonly Measure[] = ['produce', 'catch-up read']
 export function compare(beforePath: string, afterPath: string, options: CompareOptions): ExitCode {
   const before = savedResult(beforePath, options.target)
   const after = savedResult(afterPath, options.target)
-  const comparison = compareResults(figuresOf(before, after), figuresOf(after, before), options.threshold)
+  const [first, second] = [figuresOf(before, after), figuresOf(after, before)]
+  const comparison = compareResults(first, second, options.threshold)
   const failures = newFailures(before, after)
   const figures = comparison.measures.flatMap((measure) => measure.figures)
   const isBroken = failures.length > 0 || figures.some(({ change }) => change === 'missing')
   const problem = settingsProblem(before, after) ?? (isBroken ? undefined : figuresProblem(comparison))
   if (problem !== undefined) throw wrongUsage(`${before.path} and ${after.path} ${problem}`)
   const hasRegressed = figures.some(isRegression)
-  const excuse = hasRegressed ? handicapOf(after, before) : handicapOf(before, after)
+  const handicap = hasRegressed ? handicapOf(after, before) : handicapOf(before, after)
+  const excuse = handicap ?? driftOf(comparison, first, second, options)
   const doubts = [...(excuse === undefined ? [] : [excuse]), ...doubtsOf(comparison, options.require ?? [])]
   const missing = figures.filter(({ change }) => change === 'missing').length
   const troubles = [
@@ -68,6 +71,21 @@ function handicapOf(one: SavedResult, other: SavedResult): string | undefined {
   const shareOf = ({ benchmark }: SavedResult): number => benchmark.conditions.otherCpuShare ?? 0
   if (shareOf(one) - shareOf(other) < BUSY_SHARE) return undefined
   return `${one.path} was measured beside more other work; measure it again on a quiet machine`
+}
+
+/** A verdict must also hold if the change in the machine's speed is taken out of the second benchmark. */
+function driftOf(measured: Comparison, first: readonly Figure[], second: readonly Figure[], options: CompareOptions) {
+  const slowdown = slowdownOf(first, second)
+  if (slowdown === undefined) return undefined
+  const verdictOf = (comparison: Comparison) => {
+    if (comparison.measures.some(({ figures }) => figures.some(isRegression))) return 'regression'
+    return doubtsOf(comparison, options.require ?? []).length > 0 ? 'open' : 'pass'
+  }
+  const corrected = second.map((figure) => withoutSlowdown(figure, slowdown))
+  const verdict = verdictOf(measured)
+  if (verdict === 'open' || verdict === verdictOf(compareResults(first, corrected, options.threshold))) return undefined
+  const change = `${Math.round(Math.abs(slowdown - 1) * 100)} % ${slowdown > 1 ? 'more' : 'less'} CPU time`
+  return `the machine's speed can explain this result: the codecs took ${change} in the second benchmark; measure both again, or at once with --against`
 }
 
 function isThrottled({ benchmark, target }: SavedResult): boolean {

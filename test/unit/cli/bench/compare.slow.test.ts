@@ -63,6 +63,23 @@ test.for([
   })
 })
 
+test('a verdict that the speed of the machine can explain is inconclusive', () => {
+  const result = (codecCost: number, writeRate: number) => ({
+    ...sample,
+    codecs: sample.codecs.map((row) => ({
+      ...row,
+      compressCpuSecondsPerGigabyte: times(row.compressCpuSecondsPerGigabyte, codecCost),
+      decompressCpuSecondsPerGigabyte: times(row.decompressCpuSecondsPerGigabyte, codecCost),
+    })),
+    throughput: sample.throughput.map((row) => ({ ...row, produceRecords: times(row.produceRecords, writeRate) })),
+  })
+  const judged = (codecCost: number, writeRate: number) =>
+    compared(result(codecCost, writeRate), sample, { threshold: 30 })
+  expect([judged(1, 1).code, judged(1, 0.5).code, judged(2, 0.1).code]).toEqual([0, 10, 10])
+  expect(judged(2, 0.5)).toEqual({ code: 11, text: expect.stringContaining('the codecs took 100 % more CPU time') })
+  expect(judged(0.5, 1)).toEqual({ code: 11, text: expect.stringContaining('the codecs took 50 % less CPU time') })
+})
+
 test('a codec that no longer compresses is a regression', () => {
   expect(
     compared({ ...sample, throughput: sample.throughput.map((row) => ({ ...row, compressionRatio: 1 })) }).code,
