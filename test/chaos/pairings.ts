@@ -271,6 +271,11 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
       },
     ],
   },
+  'false-alarms/share-fetch-waits-for-its-turn': {
+    patches: [
+      { file: 'sim/invariants/queues/progress.ts', replace: '!hasHadTimeToAsk(loaded, fromUs, model)', by: 'false' },
+    ],
+  },
   'false-alarms/share-state-pruned-after-a-lost-log': {
     patches: [
       {

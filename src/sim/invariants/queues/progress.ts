@@ -114,11 +114,11 @@ function outcomeOfWait(node: Node, call: ShareCall, model: Model): Outcome {
   if (!isHungry || !call.isAlone || call.session?.end !== undefined) return true
   const leader = model.queues.leaderAt(node.id)
   // It may wait for the state of another partition, whose turn it is.
-  const reachableUs = [...fetched.keys()].map((queue) => {
+  const mayAwaitTurn = [...fetched.keys()].some((queue) => {
     const loaded = leader.loaded.get(queue)
-    return loaded === undefined ? 0 : model.queues.coordinators.reachableSinceUs(node.id, queue, loaded.loadedUs)
+    return loaded !== undefined && !hasHadTimeToAsk(loaded, fromUs, model)
   })
-  const turnUs = Math.max(fromUs, Math.min(fromUs + CONFIRMATION_WAIT_MS * 1000, Math.max(...reachableUs)))
+  const turnUs = fromUs + (mayAwaitTurn ? CONFIRMATION_WAIT_MS * 1000 : 0)
   return checkEach(fetched, ([queue, { error }]) => {
     const loaded = error === undefined ? leader.loaded.get(queue) : undefined
     const isSame =
@@ -127,17 +127,16 @@ function outcomeOfWait(node: Node, call: ShareCall, model: Model): Outcome {
   })
 }
 
-function problemOfIdleFetch(
-  loaded: LoadedQueue,
-  call: ShareCall,
-  fromUs: number,
-  { queues: { coordinators } }: Model,
-): Finding {
-  const { node, queue, readyUs, nextOffset } = loaded
+/** Whether the leader could have had the state confirmed by its share coordinator since that time. */
+function hasHadTimeToAsk({ node, queue, loadedUs }: LoadedQueue, fromUs: number, { queues }: Model): boolean {
+  const sinceUs = Math.max(fromUs, queues.coordinators.reachableSinceUs(node.id, queue, loadedUs))
+  return queues.coordinators.isLeaderLate(node, queue, sinceUs)
+}
+
+function problemOfIdleFetch(loaded: LoadedQueue, call: ShareCall, fromUs: number, model: Model): Finding {
+  const { readyUs, nextOffset } = loaded
   if (readyUs === undefined || nextOffset === undefined) return false
-  // It may have to ask the share coordinator first.
-  const sinceUs = Math.max(fromUs, readyUs, coordinators.reachableSinceUs(node.id, queue, loaded.loadedUs))
-  if (!coordinators.isLeaderLate(node, queue, sinceUs)) return false
+  if (!hasHadTimeToAsk(loaded, Math.max(fromUs, readyUs), model)) return false
   const hasBatch = loaded.batchesFrom(nextOffset).some(({ header }) => header.baseOffset < loaded.readableEnd)
   return hasBatch && `${nameOf(call)} still waits, although offset ${nextOffset} is available`
 }
