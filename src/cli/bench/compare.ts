@@ -27,7 +27,8 @@ const HEADLINE: readonly Measure[] = ['produce', 'catch-up read']
 export function compare(beforePath: string, afterPath: string, options: CompareOptions): ExitCode {
   const before = savedResult(beforePath, options.target)
   const after = savedResult(afterPath, options.target)
-  const [first, second] = [figuresOf(before, after), figuresOf(after, before)]
+  const first = figuresOf(before, after)
+  const second = figuresOf(after, before)
   const comparison = compareResults(first, second, options.threshold)
   const failures = newFailures(before, after)
   const figures = comparison.measures.flatMap((measure) => measure.figures)
