@@ -4,25 +4,24 @@
  * The codecs are measured in the load generator, so their CPU time does not depend on the broker.
  */
 
-import { meansOfRounds } from '../figures/estimate.ts'
-import { RatioIntervals } from '../figures/ratio-interval.ts'
 import { medianOf } from '../figures/statistics.ts'
 import { type Figure, figureKey, MEASURES, type Measure } from './figure.ts'
 
 const UNTIMED: readonly Measure[] = ['load served', 'memory', 'compression ratio']
 
-/** How many times as long the same work took in the second benchmark. Undefined unless the runs prove a difference. */
+/**
+ * How many times as long the same work took in the second benchmark, or undefined without figures of codecs. It is a median, because a
+ * change of one codec is not the machine's.
+ */
 export function slowdownOf(before: readonly Figure[], after: readonly Figure[]): number | undefined {
-  const pairs = before
+  const ratios = before
     .filter(({ measure }) => measure === 'codec CPU')
-    .map((figure) => [figure.runs, after.find((other) => figureKey(other) === figureKey(figure))?.runs ?? []] as const)
-    .filter((pair) => pair.every((runs) => runs.length > 0 && !runs.includes(0)))
-  if (pairs.length === 0) return undefined
-  const means = (side: 0 | 1) => meansOfRounds(pairs.map((pair) => pair[side]))
-  const ratio = new RatioIntervals().of(means(0), means(1))
-  if (ratio === undefined || (ratio.low <= 1 && ratio.high >= 1)) return undefined
-  // A change of one codec is not the machine's.
-  return medianOf(pairs.map(([first, second]) => medianOf(second) / medianOf(first)))
+    .flatMap((figure) => {
+      const other = after.find((each) => figureKey(each) === figureKey(figure))
+      return other === undefined ? [] : medianOf(other.runs) / medianOf(figure.runs)
+    })
+    .filter((ratio) => ratio > 0 && ratio < Infinity)
+  return ratios.length === 0 ? undefined : medianOf(ratios)
 }
 
 /** The figure as it would be without that slowdown, if it follows the machine's speed. */

@@ -23,6 +23,8 @@ import { type SavedResult, savedResult } from './result-file.ts'
 /** The rates of a benchmark's headline. A comparison passes only if it rules out a loss in them. */
 const HEADLINE: readonly Measure[] = ['produce', 'catch-up read']
 
+const NO_YARDSTICK = "Warning: without figures of codecs, a change in the machine's speed cannot be noticed."
+
 /** @throws {CommandError} if nothing can be compared, so that such a comparison never passes. */
 export function compare(beforePath: string, afterPath: string, options: CompareOptions): ExitCode {
   const before = savedResult(beforePath, options.target)
@@ -51,6 +53,7 @@ export function compare(beforePath: string, afterPath: string, options: CompareO
     '',
     ...comparisonLines(comparison, failures, troubles),
     ...warnings(before, after).map((warning) => `Warning: ${warning}.`),
+    ...(slowdownOf(first, second) === undefined ? [NO_YARDSTICK] : []),
     ...doubts.map((doubt) => `Inconclusive: ${doubt}.`),
   ]
   process.stdout.write(`${lines.map(printable).join('\n')}\n`)

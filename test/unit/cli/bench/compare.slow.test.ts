@@ -77,6 +77,8 @@ test('a verdict that the speed of the machine can explain is inconclusive', () =
     compared(result(codecCost, writeRate), sample, { threshold: 30 })
   expect([judged(1, 1).code, judged(1, 0.5).code, judged(2, 0.1).code]).toEqual([0, 10, 10])
   expect(judged(2, 0.5)).toEqual({ code: 11, text: expect.stringContaining('the codecs took 100 % more CPU time') })
+  expect([judged(1, 0.9).code, judged(0.7, 0.9).code]).toEqual([0, 11])
+  expect(compared({ ...sample, codecs: [] }, { ...sample, codecs: [] }).text).toContain('cannot be noticed')
   expect(judged(0.5, 1)).toEqual({ code: 11, text: expect.stringContaining('the codecs took 50 % less CPU time') })
 })
 
