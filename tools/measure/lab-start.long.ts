@@ -1,7 +1,7 @@
 /**
  * Measures the time from opening the lab to its first picture.
  *
- * The result for each lesson is the median of three new browsers. Fails above one second, so it needs a quiet machine.
+ * The result for each lesson is the median of three new browsers. It is almost all CPU time, so compare it only on one quiet machine.
  * Takes about a minute.
  */
 
@@ -9,7 +9,6 @@ import { lessonsAndFreePlay } from '../../src/lab/lessons/table.ts'
 import { Page, whyNoChromium } from '../../test/support/lab/chromium.ts'
 import { skip } from '../runner/program.ts'
 
-const LIMIT_MS = 1000
 const url = new URL('../../dist/lab/lab.html', import.meta.url).href
 
 /** Resolves in the first frame that shows a machine, with the time since the navigation began. */
@@ -26,6 +25,5 @@ for (const { id } of lessonsAndFreePlay) {
     times.push(await page.read<number>(firstPictureMs).finally(() => page.close()))
   }
   const medianMs = Math.round(times.sort((one, other) => one - other)[1]!)
-  process.stdout.write(`${id.padEnd(16)}${medianMs} ms${medianMs > LIMIT_MS ? `, more than ${LIMIT_MS}` : ''}\n`)
-  if (medianMs > LIMIT_MS) process.exitCode = 1
+  process.stdout.write(`${id.padEnd(16)}${medianMs} ms\n`)
 }
