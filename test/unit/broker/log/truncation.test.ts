@@ -277,16 +277,16 @@ describe('a log that restarts', () => {
     expect(await valuesOf(machine, loaded)).toEqual(['x'])
   })
 
-  it('checkpoints its new start, even if that is its old end', async () => {
+  it('at its old end announces that first, and then checkpoints its new start', async () => {
     machine = new SimulatedMachine()
-    const starts: number[] = []
+    const checkpoints: string[] = []
     log = createLog(machine, settings, (of, done) => {
-      starts.push(of.startOffset)
+      checkpoints.push(`start ${of.startOffset}, restart ${of.announcedRestart ?? 'none'}`)
       done(undefined)
     })
     replicate(log, [{ baseOffset: 0, values: ['a', 'b', 'c'] }])
     await machine.run(log.beginAt(3))
-    expect(starts).toEqual([0, 3])
+    expect(checkpoints).toEqual(['start 0, restart none', 'start 0, restart 3', 'start 3, restart 3'])
   })
 
   it('fails the log directory if its new start cannot be checkpointed', async () => {
