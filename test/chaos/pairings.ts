@@ -276,6 +276,15 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
       { file: 'sim/invariants/queues/progress.ts', replace: '!hasHadTimeToAsk(loaded, fromUs, model)', by: 'false' },
     ],
   },
+  'false-alarms/unadded-write-without-verification': {
+    patches: [
+      {
+        file: 'sim/model/transactions/late-requests.ts',
+        replace: 'this.#writers.has(producerOf(producer))',
+        by: 'false',
+      },
+    ],
+  },
   'false-alarms/share-state-pruned-after-a-lost-log': {
     patches: [
       {

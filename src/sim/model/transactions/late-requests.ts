@@ -52,6 +52,8 @@ export class LateRequests {
   readonly #bus: FactBus
   /** By producer id and epoch, oldest first. */
   readonly #sent = new Map<string, ClientTransaction[]>()
+  /** The producers and epochs that have written with the old protocol, even without beginning a transaction. */
+  readonly #writers = new Set<string>()
   /** The EndTxn requests without a response. A client may send one before it has added any partition. */
   readonly #ends = new Map<SeenRequest, { readonly producer: string; readonly status: Status }>()
   readonly #landed = new WeakMap<Placement, Landed>()
@@ -66,7 +68,11 @@ export class LateRequests {
       AddPartitionsToTxnRequest: ({ request: { version }, body }) =>
         version < BATCHED_SINCE && this.#begin(addCommands(version, body)[0]!),
       AddOffsetsToTxnRequest: ({ body }) => this.#begin(body),
-      TransactionalWriteSent: ({ write }) => write.isVersion2 || this.#sentBy(write).at(-1)?.writes.push(write),
+      TransactionalWriteSent: ({ write }) => {
+        if (write.isVersion2) return
+        this.#writers.add(producerOf(write))
+        this.#sentBy(write).at(-1)?.writes.push(write)
+      },
       EndTxnRequest: ({ request, body }) => {
         const status = body.committed ? 'PrepareCommit' : 'PrepareAbort'
         const { askedUs } = this.#sentBy(body).at(-1) ?? {}
@@ -96,7 +102,7 @@ export class LateRequests {
 
   /** Whether a producer has used the old protocol in this epoch. */
   usesOldProtocol(producer: ProducerIdentity): boolean {
-    return this.#sentBy(producer).length > 0
+    return this.#sentBy(producer).length > 0 || this.#writers.has(producerOf(producer))
   }
 
   #sentBy(producer: ProducerIdentity): readonly ClientTransaction[] {
