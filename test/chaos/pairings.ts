@@ -285,6 +285,15 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
       },
     ],
   },
+  'false-alarms/voters-described-before-their-delivery': {
+    patches: [
+      {
+        file: 'sim/model/quorum/voter-sets.ts',
+        replace: 'Math.min(highWatermark, this.#model.metadata.endOffset)',
+        by: 'highWatermark',
+      },
+    ],
+  },
   'false-alarms/share-state-pruned-after-a-lost-log': {
     patches: [
       {

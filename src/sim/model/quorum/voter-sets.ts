@@ -11,7 +11,7 @@ import type { Batch } from '../../facts/batch.ts'
 import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
 
-type Needs = Pick<Cluster, 'voters' | 'node'>
+type Needs = Pick<Cluster, 'voters' | 'node' | 'metadata'>
 
 interface Start {
   readonly initialVoters?: VoterSet['directories'] | undefined
@@ -55,7 +55,9 @@ export class VoterSets {
 
   /** The sets that a leader may have used while its high watermark was this. */
   around(highWatermark: number): readonly VoterSet[] {
-    const appended = [...this.#byBatch.values()].flatMap((set) => (set && set.offset >= highWatermark ? [set] : []))
+    // The model learns of a commit when it is delivered, which may take several events.
+    const knownEnd = Math.min(highWatermark, this.#model.metadata.endOffset)
+    const appended = [...this.#byBatch.values()].flatMap((set) => (set && set.offset >= knownEnd ? [set] : []))
     return [this.committedBelow(highWatermark), ...appended]
   }
 
