@@ -7,7 +7,7 @@
 
 import { lessonsAndFreePlay } from '../../src/lab/lessons/table.ts'
 import { Page, whyNoChromium } from '../../test/support/lab/chromium.ts'
-import { skip } from '../runner/program.ts'
+import { median, skip } from '../runner/program.ts'
 
 const url = new URL('../../dist/lab/lab.html', import.meta.url).href
 
@@ -24,6 +24,6 @@ for (const { id } of lessonsAndFreePlay) {
     const page = await Page.open(`${url}#lesson=${id}`, { width: 1280, height: 720 })
     times.push(await page.read<number>(firstPictureMs).finally(() => page.close()))
   }
-  const medianMs = Math.round(times.sort((one, other) => one - other)[1]!)
+  const medianMs = Math.round(median(times))
   process.stdout.write(`${id.padEnd(16)}${medianMs} ms\n`)
 }

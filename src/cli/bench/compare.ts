@@ -39,7 +39,8 @@ export function compare(beforePath: string, afterPath: string, options: CompareO
   if (problem !== undefined) throw wrongUsage(`${before.path} and ${after.path} ${problem}`)
   const hasRegressed = figures.some(isRegression)
   const handicap = hasRegressed ? handicapOf(after, before) : handicapOf(before, after)
-  const excuse = handicap ?? driftOf(comparison, first, second, options)
+  const slowdown = slowdownOf(first, second)
+  const excuse = handicap ?? driftOf(comparison, { first, second, slowdown }, options)
   const doubts = [...(excuse === undefined ? [] : [excuse]), ...doubtsOf(comparison, options.require ?? [])]
   const missing = figures.filter(({ change }) => change === 'missing').length
   const troubles = [
@@ -53,7 +54,7 @@ export function compare(beforePath: string, afterPath: string, options: CompareO
     '',
     ...comparisonLines(comparison, failures, troubles),
     ...warnings(before, after).map((warning) => `Warning: ${warning}.`),
-    ...(slowdownOf(first, second) === undefined ? [NO_YARDSTICK] : []),
+    ...(slowdown === undefined ? [NO_YARDSTICK] : []),
     ...doubts.map((doubt) => `Inconclusive: ${doubt}.`),
   ]
   process.stdout.write(`${lines.map(printable).join('\n')}\n`)
@@ -77,9 +78,14 @@ function handicapOf(one: SavedResult, other: SavedResult): string | undefined {
   return `${one.path} was measured beside more other work; measure it again on a quiet machine`
 }
 
+interface BothFigures {
+  readonly first: readonly Figure[]
+  readonly second: readonly Figure[]
+  readonly slowdown: number | undefined
+}
+
 /** A verdict must also hold if the change in the machine's speed is taken out of the second benchmark. */
-function driftOf(measured: Comparison, first: readonly Figure[], second: readonly Figure[], options: CompareOptions) {
-  const slowdown = slowdownOf(first, second)
+function driftOf(measured: Comparison, { first, second, slowdown }: BothFigures, options: CompareOptions) {
   if (slowdown === undefined) return undefined
   const verdictOf = (comparison: Comparison) => {
     if (comparison.measures.some(({ figures }) => figures.some(isRegression))) return 'regression'
