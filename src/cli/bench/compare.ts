@@ -42,6 +42,7 @@ export function compare(beforePath: string, afterPath: string, options: CompareO
   const slowdown = slowdownOf(first, second)
   const excuse = handicap ?? driftOf(comparison, { first, second, slowdown }, options)
   const doubts = [...(excuse === undefined ? [] : [excuse]), ...doubtsOf(comparison, options.require ?? [])]
+  const hasFailed = isBroken || (hasRegressed && excuse === undefined)
   const missing = figures.filter(({ change }) => change === 'missing').length
   const troubles = [
     ...failedRunTroubles(failures, false),
@@ -55,10 +56,10 @@ export function compare(beforePath: string, afterPath: string, options: CompareO
     ...comparisonLines(comparison, failures, troubles),
     ...warnings(before, after).map((warning) => `Warning: ${warning}.`),
     ...(slowdown === undefined ? [NO_YARDSTICK] : []),
-    ...doubts.map((doubt) => `Inconclusive: ${doubt}.`),
+    ...doubts.map((doubt) => `${hasFailed ? 'Warning' : 'Inconclusive'}: ${doubt}.`),
   ]
   process.stdout.write(`${lines.map(printable).join('\n')}\n`)
-  if (isBroken || (hasRegressed && excuse === undefined)) return ExitCode.promiseBroken
+  if (hasFailed) return ExitCode.promiseBroken
   return doubts.length > 0 ? ExitCode.noProgress : ExitCode.ok
 }
 

@@ -174,6 +174,12 @@ test.for([
   const noisy = { ...sample, throughput }
   expect(compared(noisy, noisy)).toEqual({ code: 11, text: expect.stringContaining(`Inconclusive: ${measure} may be`) })
   expect(compared(noisy, noisy, { threshold: 50 }).code).toBe(0)
+
+  const { code, text } = compared(
+    changed('transactions', 'transactions', (value) => times(value, 0.1), noisy),
+    noisy,
+  )
+  expect([code, text.match(`(\\w+): ${measure} may be`)?.[1]]).toEqual([10, 'Warning'])
 })
 
 test('the docs quote the smallest losses that the sample could have shown', async () => {
