@@ -29,6 +29,9 @@ interface Sent {
 interface Connection {
   session?: Session
   login?: (Login & { readonly imageEnd: number }) | undefined
+  mayHaveExpired?: () => boolean
+  /** The latest request since the first response. */
+  latest?: SeenRequest
 }
 
 /** A throttle time for request time is at most one sample of the quota's window. */
@@ -58,7 +61,9 @@ export class Sessions {
     const own = model.node(request.server).imageEnd
     const ofControllers = Math.min(...model.voters.map((id) => model.node(id).imageEnd))
     this.#sent.set(request, { own, ofControllers })
-    if (!this.#connections.has(request.connection)) this.#delays.applyFirstRequest(request)
+    const connection = this.#connections.get(request.connection)
+    if (connection === undefined) this.#delays.applyFirstRequest(request)
+    else connection.latest = request
   }
 
   applyResponse({ request, body }: SeenResponse, isFromClient: boolean): void {
@@ -74,7 +79,10 @@ export class Sessions {
     } else if (request.api === apis.saslAuthenticate) {
       this.#continueLogin(connection, at, body as Decoded<typeof apis.saslAuthenticate.response>)
     } else {
-      const { session } = connection
+      const { session, latest = request } = connection
+      // A request that was sent in time has waited behind this one. If the session is over, the node resets the link.
+      if (latest !== request && connection.mayHaveExpired?.())
+        this.#clock.apply({ node: request.client, peer: at.node, resource: 'network', untilUs: this.#model.nowUs })
       const states = this.#statesOf(at.node, sent.own)
       const statesOfControllers = () => this.#statesBetween(sent.ofControllers, Infinity)
       this.#bus.emit({
@@ -112,6 +120,7 @@ export class Sessions {
     const sessionMs = Number(node.options.settings['connections.max.reauth.ms'] ?? Infinity)
     const lifetimeMs = Math.max(0, Math.min(sessionMs, remainingMs(login, node)))
     connection.session = { user, expiredUs: node.surelyWaitedUs(lifetimeMs * 1000) }
+    connection.mayHaveExpired = () => node.mayHaveWaited(at.request.atUs, lifetimeMs * 1000)
   }
 
   /** A connection that a committed quota may have muted delays its next request, as a slow network would. */

@@ -2,14 +2,16 @@ import { expect, test } from 'vitest'
 import { topicIdOf } from '../../../../src/properties/fixtures/metadata-records.ts'
 import { CLIENT, ObservedCluster } from '../../../../src/properties/fixtures/observed-cluster.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
+import { encodeUtf8 } from '../../../../src/protocol/utf8.ts'
 import type { Disturbance } from '../../../../src/sim/loop/disturbance.ts'
 
 const READY_US = 1000
 const NOW_US = 1_000_000
 const recoveryUs = 500
+const settings = { 'connections.max.reauth.ms': '1500' }
 
-function started(security?: 'quotas'): ObservedCluster {
-  const cluster = new ObservedCluster({ invariants: [], nodes: [1, 2, 3], security })
+function started(security?: 'sasl' | 'quotas'): ObservedCluster {
+  const cluster = new ObservedCluster({ invariants: [], nodes: [1, 2, 3], security, settings })
   cluster.nowUs = READY_US
   for (const node of [1, 2, 3]) cluster.model.apply({ type: 'ProcessReady', node })
   cluster.nowUs = NOW_US
@@ -74,5 +76,24 @@ test.each([
     if (hasQuota) cluster.commitMetadata(quota)
     cluster.request(1, apis.listOffsets, { topics: [] }, { client })({ throttleTimeMs, topics: [] })
     expect(cluster.model.calm.hasLasted({ machines: [1, client] }, NOW_US + 900_000)).toBe(isCalm)
+  },
+)
+
+test.each([
+  { waitMs: 1600, isPipelined: true, isCalm: false },
+  { waitMs: 1400, isPipelined: true, isCalm: true },
+  { waitMs: 1600, isPipelined: false, isCalm: true },
+])(
+  'a response after $waitMs ms of a session of 1500 ms, with a request behind it $isPipelined: calm $isCalm',
+  ({ waitMs, isPipelined, isCalm }) => {
+    const cluster = started('sasl')
+    const authBytes = encodeUtf8('\0alice\0secret')
+    cluster.request(1, apis.saslHandshake, { mechanism: 'PLAIN' })({ errorCode: 0 })
+    cluster.request(1, apis.saslAuthenticate, { authBytes })({ errorCode: 0, authBytes: encodeUtf8('') })
+    const respond = cluster.request(1, apis.listOffsets, { topics: [] })
+    if (isPipelined) cluster.request(1, apis.listOffsets, { topics: [] })
+    cluster.pass(waitMs)
+    respond({ topics: [] })
+    expect(cluster.model.calm.hasLasted({ machines: [1, CLIENT] }, NOW_US)).toBe(isCalm)
   },
 )
