@@ -1,6 +1,7 @@
 /**
  * Converts a consumer group back to a classic group when its last consumer-protocol member has left. The group epoch
- * becomes the generation.
+ * becomes the generation. Each member is stored with what it holds. Kafka stores its target, so an upgrade before the next
+ * rebalance gives away partitions that it still reads.
  *
  * Source: Kafka's `GroupMetadataManager` (`validateOnlineDowngrade…`, `convertToClassicGroup`) and
  * `ClassicGroup.fromConsumerGroup`.
@@ -12,7 +13,7 @@ import { CONSUMERS } from '../classic/consumer-metadata.ts'
 import { chooseProtocol } from '../classic/group-protocols.ts'
 import { metadataToWrite } from '../classic/group-record.ts'
 import { MemberTable } from '../classic/member-table.ts'
-import type { Assignment } from './assignment.ts'
+import { joined } from './assignment.ts'
 import { assignmentFor } from './classic-subscription.ts'
 import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts'
 import { groupTombstones } from './group-records.ts'
@@ -21,9 +22,7 @@ import type { Change, Migration, Surroundings, TopicsOfCluster } from './group-s
 /** The members that remain. */
 export interface Remaining {
   readonly members: readonly ConsumerMember[]
-  /** The target assignment of a member. */
-  readonly targetOf: (memberId: string) => Assignment
-  /** Whether that target is up to date and all members have reached it, so that no rebalance is needed. */
+  /** Whether the target assignment is up to date and all members have reached it, so that no rebalance is needed. */
   readonly isSettled: boolean
 }
 
@@ -35,11 +34,11 @@ export function mayDowngradeWith(members: number, { mayDowngrade, classicSizeMax
 /** The change that downgrades the group, or undefined if it stays a consumer group. */
 export function downgrade(
   group: ConsumerGroup,
-  { members, targetOf, isSettled }: Remaining,
+  { members, isSettled }: Remaining,
   { migration, topics, nowMs }: Pick<Surroundings, 'migration' | 'topics' | 'nowMs'>,
 ): Change | undefined {
   if (!mayDowngradeWith(members.length, migration)) return undefined
-  const classicMembers = members.map((member) => classicFrom(member, targetOf(member.id), topics))
+  const classicMembers = members.map((member) => classicFrom(member, topics))
   if (!classicMembers.every((member) => member !== undefined)) return undefined
   const table = new MemberTable(classicMembers)
   const protocol = chooseProtocol(table)
@@ -65,8 +64,8 @@ export function downgrade(
 }
 
 /** Returns undefined for a member that uses the consumer protocol. */
-function classicFrom(member: ConsumerMember, target: Assignment, topics: TopicsOfCluster): ClassicMember | undefined {
-  const { id, instanceId, clientId, clientHost, rebalanceTimeoutMs, classic } = member
+function classicFrom(member: ConsumerMember, topics: TopicsOfCluster): ClassicMember | undefined {
+  const { id, instanceId, clientId, clientHost, rebalanceTimeoutMs, classic, assigned, revoking } = member
   if (classic === null) return undefined
   return {
     id,
@@ -75,7 +74,7 @@ function classicFrom(member: ConsumerMember, target: Assignment, topics: TopicsO
     clientHost,
     rebalanceTimeoutMs,
     ...classic,
-    assignment: assignmentFor(classic, target, topics),
+    assignment: assignmentFor(classic, joined(assigned, revoking), topics),
     joining: undefined,
     syncing: undefined,
     isNew: false,

@@ -81,7 +81,7 @@ function removed(group: ConsumerGroup, reasons: ReadonlyMap<ConsumerMember, Remo
   const remainingClassic = group.classicMembers - leaving.filter(({ classic }) => classic !== null).length
   if (remaining === remainingClassic && mayDowngradeWith(remaining, around.migration)) {
     const members = [...group.members.values()].filter(({ id }) => !memberIds.has(id))
-    const classic = downgrade(group, { members, targetOf: (id) => group.targetOf(id), isSettled: false }, around)
+    const classic = downgrade(group, { members, isSettled: false }, around)
     if (classic !== undefined) return { ...classic, reports: [...reports, ...(classic.reports ?? [])] }
   }
   const { topics, tombstones } = subscriptionAfter(group, memberIds)

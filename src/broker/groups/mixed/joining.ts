@@ -112,7 +112,7 @@ function updated(member: ConsumerMember, request: JoinRequest, { topics, rackId 
   }
 }
 
-/** The records of the join are not written, so the members keep the target from before it. */
+/** The records of the join are not written, so the target from before it counts. */
 function remainingWith(
   group: ConsumerGroup,
   { replacedId }: Identified,
@@ -122,7 +122,6 @@ function remainingWith(
   const members = membersWith(group, member, replacedId)
   return {
     members,
-    targetOf: (id) => group.targetOf(id === member.id ? (replacedId ?? id) : id),
     isSettled:
       rules.isTargetCurrent(group.targetEpoch, epoch) && members.every((each) => isReconciled(each, group.epoch)),
   }

@@ -5,13 +5,15 @@
  * A static member that only replaces itself does not bump the epoch. Unlike in Kafka, the group still gets a new
  * target if it was rebalancing, or if its assignment does not match its subscriptions. Its leader would have repaired that.
  *
+ * Also unlike in Kafka, a cooperative member is still revoking what it has listed in JoinGroup and was not assigned, until it rejoins.
+ *
  * Source: Kafka's `GroupMetadataManager` (`validateOnlineUpgrade`) and `ConsumerGroup.fromClassicGroup`.
  */
 
 import type { ClassicGroup } from '../classic/classic-group.ts'
 import type { ClassicMember } from '../classic/classic-member.ts'
 import { CONSUMERS, readAssignment } from '../classic/consumer-metadata.ts'
-import { assignmentFrom, partitionKey, where } from '../consumer/assignment.ts'
+import { type Assignment, assignmentFrom, joined, partitionKey, where } from '../consumer/assignment.ts'
 import { assignedIn } from '../consumer/assignment-epochs.ts'
 import { subscriptionIn, withIds } from '../consumer/classic-subscription.ts'
 import {
@@ -44,16 +46,13 @@ export function upgraded(
   if (!migration.mayUpgrade) return refuse('online upgrade is disabled.')
   if (group.protocolType !== CONSUMERS) return refuse('the group does not use the consumer embedded protocol.')
   if (group.members.size > sizeMax) return refuse('the group size exceeds the consumer group maximum size.')
-  const members: ConsumerMember[] = []
-  const taken = new Set<string>()
+  const claimants: ConsumerMember[] = []
   for (const each of group.members.values()) {
     const member = memberFrom(each, group, topics)
     if (typeof member === 'string') return refuse(member)
-    // A custom assignor may have given a partition to two members.
-    const assigned = where(member.assigned, (topicId, partition) => !taken.has(partitionKey(topicId, partition)))
-    for (const [topicId, partitions] of assigned) for (const each of partitions) taken.add(partitionKey(topicId, each))
-    members.push({ ...member, assigned, assignmentEpochs: assignedIn(member.epoch, assigned) })
+    claimants.push(member)
   }
+  const members = withSingleOwners(claimants)
   const isTarget = group.phase.kind === 'stable' && isComplete(members, topics)
   const names = new Set(members.flatMap((member) => member.topics))
   return [
@@ -63,6 +62,22 @@ export function upgraded(
     targetEpochRecord(groupId, group.generation),
     ...members.map((member) => holdingRecord(groupId, member)),
   ]
+}
+
+/** A custom assignor may have given a partition to two members, and a member that missed a generation lists those of others. */
+function withSingleOwners(members: readonly ConsumerMember[]): readonly ConsumerMember[] {
+  const taken = new Set<string>()
+  const take = (claim: Assignment): Assignment => {
+    const free = where(claim, (topicId, partition) => !taken.has(partitionKey(topicId, partition)))
+    for (const [topicId, partitions] of free) for (const each of partitions) taken.add(partitionKey(topicId, each))
+    return free
+  }
+  const withAssignments = members.map((member) => ({ ...member, assigned: take(member.assigned) }))
+  return withAssignments.map((member) => {
+    const revoking = take(member.revoking)
+    const state = revoking.size > 0 ? memberState.revoking : memberState.stable
+    return { ...member, state, revoking, assignmentEpochs: assignedIn(member.epoch, joined(member.assigned, revoking)) }
+  })
 }
 
 /** Whether the members have all partitions of their topics, and no others. No partition is assigned twice. */
@@ -81,6 +96,7 @@ function isComplete(members: readonly ConsumerMember[], topics: TopicsOfCluster)
   return missing === 0
 }
 
+/** `revoking` has all that the member has listed as its own. */
 function memberFrom(member: ClassicMember, group: ClassicGroup, topics: TopicsOfCluster): ConsumerMember | string {
   const { id, instanceId, clientId, clientHost, rebalanceTimeoutMs, sessionTimeoutMs, protocols } = member
   const subscription = subscriptionIn(protocols, topics)
@@ -110,7 +126,7 @@ function memberFrom(member: ClassicMember, group: ClassicGroup, topics: TopicsOf
     classic: { sessionTimeoutMs, protocols },
     epoch,
     previousEpoch: epoch,
-    state: memberState.stable,
     assigned,
+    revoking: assignmentFrom(subscription.owned),
   }
 }

@@ -169,25 +169,29 @@ function problemOfUpgrade({ term: { catalog }, call }: Written, classic: Classic
   const { memberId, instanceId = null } = call?.api === 'ConsumerGroupHeartbeat' ? call.body : {}
   const others = classic.all.filter((one) => one.id !== memberId && !hasInstanceId(one, instanceId))
   // Members that have missed a generation claim partitions that others have now. The joining member may keep those.
-  const claims = others.length < classic.members.size ? classic.all.flatMap((one) => claimOf(catalog, one)) : []
+  const claims = classic.all.flatMap((one) => claimOf(catalog, one))
+  const mayGo = (key: string, holders: PartitionKeys): boolean =>
+    claims.indexOf(key) !== claims.lastIndexOf(key) && (others.length < classic.members.size || holders.includes(key))
   return findProblem(others, (member) => {
     const { id, instanceId, clientId } = member
     const upgraded = group.members.get(id)
     if (upgraded === undefined) return `${clientId} is no longer a member`
-    const held = classic.phase === 'Stable' ? catalog.assignedKeys(member.assignment) : claimOf(catalog, member)
-    const lost = without(without(held, upgraded.assigned), group.heldByOthers(upgraded))
-    if (lost.some((key) => claims.indexOf(key) === claims.lastIndexOf(key)))
+    const holders = group.heldByOthers(upgraded)
+    const lost = without(claimOf(catalog, member), upgraded.held).filter((key) => !mayGo(key, holders))
+    if (lost.length > 0)
       return `${catalog.namesOf(lost)} was taken from ${clientId}, which has not confirmed its revocation`
     const subscriber = asSubscriber(member)
-    const assigned = upgraded.assigned.filter((key) => held.includes(key))
+    const isAssigned = classic.phase === 'Stable' || member.assignment.length > 0
+    const given = isAssigned ? catalog.assignedKeys(member.assignment) : claimOf(catalog, member)
+    const assigned = upgraded.assigned.filter((key) => given.includes(key))
     return differenceOf({ epoch: classic.generation, instanceId, clientId, subscriber, assigned }, upgraded, clientId)
   })
 }
 
-/** A rebalance clears the assignment of a member, which has listed its partitions in JoinGroup. */
+/** A member owns what it has listed in JoinGroup until it joins again, even if its assignment lacks that. */
 function claimOf(catalog: Catalog, { assignment, protocols }: ClassicMember): PartitionKeys {
-  if (assignment.length > 0) return catalog.assignedKeys(assignment)
-  return catalog.keysByName(subscriptionIn(protocols[0]!.metadata)?.ownedPartitions)
+  const owned = catalog.keysByName(subscriptionIn(protocols[0]!.metadata)?.ownedPartitions)
+  return distinct([...catalog.assignedKeys(assignment), ...owned])
 }
 
 /** How a consumer group stores what a classic member has requested. */
@@ -229,7 +233,7 @@ function problemOfDowngrade({ term, call }: Written, before: ConsumerGroup, reco
     const { sessionTimeoutMs: sessionTimeout, supportedProtocols } = member.subscriber.classicMemberMetadata!
     const subscription = supportedProtocols.find(({ name }) => name === record.protocol)?.metadata ?? null
     const actual = stored.get(member.id)!
-    const assignment = term.catalog.existing(before.targetOf(member))
+    const assignment = term.catalog.existing(distinct(member.held))
     const expected = { groupInstanceId, clientId, rebalanceTimeout, sessionTimeout, subscription, assignment }
     return differenceOf(expected, { ...actual, assignment: term.catalog.assignedKeys(actual.assignment) }, clientId)
   })

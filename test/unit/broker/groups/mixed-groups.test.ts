@@ -211,6 +211,20 @@ describe('a group whose last member of the new protocol leaves', () => {
     expect(await rejoin(broker, classic)).toBe('3')
   })
 
+  it.each([
+    ['has not heard of its new target', false],
+    ['is revoking', true],
+  ])('gives away nothing at the next upgrade that a member which %s still reads', async (_, hasRejoined) => {
+    const broker = await startMixed()
+    const classic = await aloneWithAll(broker)
+    await beat(broker, 'n', 0)
+    if (hasRejoined) await rejoin(broker, classic, [0, 1])
+    await beat(broker, 'n', -1)
+    expect(await beat(broker, 'o', 0)).toBe('3 []')
+    await rejoin(broker, classic)
+    expect(await beat(broker, 'o', 3)).toBe('3 [1]')
+  })
+
   it('also becomes classic if the session of that member expires, or an administrator removes it', async () => {
     const silent = await sharing()
     for (let passed = 0; passed <= 45_000; passed += SESSION_MS / 2) {

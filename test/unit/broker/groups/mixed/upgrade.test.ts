@@ -67,7 +67,13 @@ describe('members of a classic group that becomes one of the new protocol', () =
   it('keep the partitions that they still own if a rebalance is interrupted', () => {
     const members = [member('m1', { owned: [0, 1] }), member('m2')]
     expect(converted(group({ kind: 'preparing', initial: undefined }, ...members))).toBe('3 a01, 3 ')
-    expect(converted(group({ kind: 'stable' }, ...members))).toBe('3 , 3 ')
+  })
+
+  it.each<[string, Said, string]>([
+    ['a part', { owned: [0, 1, 2], assigned: [0] }, '3 a0 -a1, 3 a23'],
+    ['nothing', { owned: [0, 1] }, '3  -a01, 3 a23'],
+  ])('still revoke what they have listed and nobody else has, if they were assigned %s of it', (_, said, holdings) => {
+    expect(converted(group({ kind: 'stable' }, member('m1', said), member('m2', { assigned: [2, 3] })))).toBe(holdings)
   })
 
   it('get a new target after an interrupted rebalance, even if they subscribe to no existing topic', () => {
