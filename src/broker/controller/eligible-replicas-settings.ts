@@ -63,7 +63,7 @@ export function minInSyncOfCluster(settings: Controller['options']['settings']):
   return configRecord(CONFIG_RESOURCE.broker, '', MIN_IN_SYNC, String(settings.valueAtStart(MIN_IN_SYNC)))
 }
 
-function tracksEligible(state: ClusterState): boolean {
+export function tracksEligible(state: ClusterState): boolean {
   return state.featureLevel(ELIGIBLE_LEADER_REPLICAS) > 0
 }
 

@@ -15,6 +15,7 @@ import { replicasProblem } from '../assignments.ts'
 import type { ClusterState } from '../cluster-state.ts'
 import type { Controller } from '../controller.ts'
 import { type Deadline, whyNotBegin } from '../deadline.ts'
+import { tracksEligible } from '../eligible-replicas-settings.ts'
 import type { PartitionChange } from '../records.ts'
 import { Refusal } from '../refusal.ts'
 import { mayBeUnclean } from '../topic-defaults.ts'
@@ -148,7 +149,8 @@ function cancel(
   const before = replicas.filter(wasThere)
   const goal = { replicas: before, addingReplicas: [], removingReplicas: [], isr: isr.filter(wasThere) }
   const changeTo = changesOfTopic(controller, name)
-  const complete = [...isr, ...eligibleLeaderReplicas]
+  // An ELR that is left from before the feature was turned off counts only for a partition without an ISR.
+  const complete = [...isr, ...(isr.length === 0 || tracksEligible(controller.state) ? eligibleLeaderReplicas : [])]
   if ((complete.length > 0 ? complete : lastKnownElr).some(wasThere)) return changeTo(partition, goal)
   // Only the replicas being dropped are in sync.
   if (!mayBeUnclean(controller, name)) {

@@ -98,7 +98,8 @@ function reassignmentCode({ term, request }: Responded<'AlterPartitionReassignme
   if (partition === undefined) return errorCode.UNKNOWN_TOPIC_OR_PARTITION
   const { topicId, replicas, adding, removing, isr, elr, lastKnownElr } = partition
   if (target === null) {
-    const complete = isr.length + elr.length > 0 ? [...isr, ...elr] : lastKnownElr
+    const known = isr.length === 0 || state.tracksEligibleLeaders ? [...isr, ...elr] : isr
+    const complete = known.length > 0 ? known : lastKnownElr
     const losesRecords = without(complete, adding).length === 0 && !term.allowsUnclean(state, topicId)
     return firstCode({ NO_REASSIGNMENT_IN_PROGRESS: !isMoving(partition), INVALID_REPLICA_ASSIGNMENT: losesRecords })
   }

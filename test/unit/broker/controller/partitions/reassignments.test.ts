@@ -6,6 +6,7 @@ import {
   type ReassignmentOutcome,
 } from '../../../../../src/broker/controller/partitions/reassignments.ts'
 import { Refusal } from '../../../../../src/broker/controller/refusal.ts'
+import { ELIGIBLE_LEADER_REPLICAS } from '../../../../../src/broker/metadata/features.ts'
 import { CONFIG_RESOURCE } from '../../../../../src/protocol/constants.ts'
 import { errorName } from '../../../../../src/protocol/errors.ts'
 import type { AlterPartitionResponseInput } from '../../../../../src/protocol/messages/56-alter-partition.ts'
@@ -129,6 +130,27 @@ describe('a reassignment that is cancelled', () => {
     await cluster.heartbeat(2)
     expect(await move(null)).toBe('NONE')
     expect(cluster.partition('t')).toMatchObject({ isr: [2], leader: 2, leaderRecoveryState: 1, ...nothingGoesOn })
+  })
+
+  it.each([
+    [1, 'NONE'],
+    [0, 'INVALID_REPLICA_ASSIGNMENT'],
+  ])('with an old replica in the ELR, and eligible.leader.replicas.version=%i: %s', async (featureLevel, outcome) => {
+    const changes = [{ name: 'min.insync.replicas', operation: 0, value: '2' }]
+    const topic = { resourceType: CONFIG_RESOURCE.topic, resourceName: 't', changes }
+    await cluster.ask<readonly ConfigOutcome[]>((done) => alterConfigs(cluster.controller, [topic], false, done))
+    const level = { type: 'FeatureLevelRecord', version: 0, name: ELIGIBLE_LEADER_REPLICAS } as const
+    const setLevel = (featureLevel: number) =>
+      cluster.ask((done) =>
+        cluster.controller.perform(() => cluster.controller.decide([{ ...level, featureLevel }], done)),
+      )
+    await setLevel(1)
+    await move([3, 4])
+    await sync(1, 2, 3)
+    for (const id of [2, 1]) await cluster.heartbeat(id, { wantFence: true })
+    await setLevel(featureLevel)
+    expect(cluster.partition('t')).toMatchObject({ isr: [3], eligibleLeaderReplicas: [1] })
+    expect(await move(null)).toBe(outcome)
   })
 })
 
