@@ -276,6 +276,15 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
       { file: 'sim/invariants/queues/progress.ts', replace: '!hasHadTimeToAsk(loaded, fromUs, model)', by: 'false' },
     ],
   },
+  'false-alarms/share-group-at-a-hanging-transaction': {
+    patches: [
+      {
+        file: 'workloads/job-queue/job-queue.ts',
+        replace: 'await areAtOpenTransactions(session, behind)',
+        by: 'false',
+      },
+    ],
+  },
   'false-alarms/unadded-write-without-verification': {
     patches: [
       {

@@ -36,8 +36,8 @@ async function campaign(first: number): Promise<LedgerSummary> {
   mkdirSync(folder, { recursive: true })
   const config = join(folder, 'server.properties')
   writeFileSync(config, drawnFile(first))
-  const search = ['--config', config, '--seed', `${first}`, '--seeds', `${seeds}`, '--jobs', '1', '--keep-going']
-  const kept = ['--state', join(folder, 'ledger'), '--report', join(folder, 'report')]
+  const search = ['--config', config, '--seed', `${first}`, '--seeds', `${seeds}`, '--jobs', '1']
+  const kept = ['--keep-going', '--no-shrink', '--state', join(folder, 'ledger'), '--report', join(folder, 'report')]
   const args = [join(ROOT, 'bin/samsa.js'), 'chaos', ...search, ...kept, '--json', '-']
   const { status, stdout, stderr } = await run(args)
   if (stdout === '') throw new Error(`The campaign with ${config} gave no result:\n${stderr}`)

@@ -1,5 +1,6 @@
 /** Reads and resets the offsets of a share group, and deletes it. Nothing is retried, and a change returns whether it succeeded. */
 
+import type { TopicPartition } from '../../client/topic-partition.ts'
 import { type Api, apis } from '../../protocol/apis.ts'
 import { COORDINATOR_KEY_TYPE } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
@@ -10,18 +11,18 @@ import type { ActorSession } from '../workload.ts'
 
 const TIMEOUT_MS = 5000
 
-/** The number of unfinished offsets by the name of each partition that a group has, or −1 if it is unknown. */
-type Lags = ReadonlyMap<string, number>
+export interface Lag extends TopicPartition {
+  /** The number of unfinished offsets, or −1 if it is unknown. */
+  readonly lag: number
+}
 
 /** Returns undefined if the request fails. */
-export async function describeLags(session: ActorSession, groupId: string): Promise<Lags | undefined> {
+export async function describeLags(session: ActorSession, groupId: string): Promise<readonly Lag[] | undefined> {
   const response = await ask(session, groupId, apis.describeShareGroupOffsets, { groups: [{ groupId, topics: null }] })
   const group = response?.groups[0]
   if (group?.errorCode !== errorCode.NONE) return undefined
-  return new Map(
-    group.topics.flatMap(({ topicName, partitions }) =>
-      partitions.map(({ partitionIndex, lag }) => [`${topicName}-${partitionIndex}`, lag] as const),
-    ),
+  return group.topics.flatMap(({ topicName: topic, partitions }) =>
+    partitions.map(({ partitionIndex: partition, lag }) => ({ topic, partition, lag })),
   )
 }
 

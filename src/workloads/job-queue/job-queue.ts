@@ -6,14 +6,16 @@
  * because a client cannot see which leader made them. At the end, every group must work off its lag.
  */
 
+import type { EndOffset } from '../../client/topic-partition.ts'
 import { sleep } from '../../world/sleep.ts'
+import { keyOf } from '../actor/actor.ts'
 import { readCommitted } from '../actor/read-all.ts'
 import { partitionsOf } from '../choices/topic-choices.ts'
 import { positionsLost } from '../oracles/positions-lost.ts'
 import { TransactionalActor, transactionalWorkload } from '../transactions/transactional-actor.ts'
 import type { ActorSession, PlannedOperation, Workload } from '../workload.ts'
 import { WorkloadStuck } from '../workload-errors.ts'
-import { deleteGroup, describeLags, findCoordinators, forget, rewind } from './administration.ts'
+import { deleteGroup, describeLags, findCoordinators, forget, type Lag, rewind } from './administration.ts'
 import { FormerMember } from './former-member.ts'
 import { groupOf, shareGroups } from './groups.ts'
 import { planJobQueue } from './plan.ts'
@@ -110,18 +112,32 @@ export async function drain(session: ActorSession, group: string, partitionsMin 
   let progressUs = world.clock.monotonicUs()
   for (;;) {
     const lags = await describeLags(session, group)
-    if (lags?.values().every((lag) => lag === 0) && lags.size >= partitionsMin) return worker.leave()
-    for (const [partition, lag] of lags ?? []) {
-      if (lag < 0 || lag >= (lowest.get(partition) ?? Infinity)) continue
-      lowest.set(partition, lag)
+    const behind = lags !== undefined && lags.length >= partitionsMin ? lags.filter(({ lag }) => lag !== 0) : undefined
+    if (behind?.length === 0) return worker.leave()
+    for (const { lag, ...partition } of lags ?? []) {
+      if (lag < 0 || lag >= (lowest.get(keyOf(partition)) ?? Infinity)) continue
+      lowest.set(keyOf(partition), lag)
       progressUs = world.clock.monotonicUs()
     }
     if (world.clock.monotonicUs() - progressUs > STANDSTILL_MS_MAX * 1000) {
-      const shown = lags === undefined ? 'unknown' : [...lags.values()].join(', ')
+      if (behind !== undefined && (await areAtOpenTransactions(session, behind))) return worker.leave()
+      const shown = lags?.map(({ lag }) => lag).join(', ') ?? 'unknown'
       throw new WorkloadStuck(
         `The share group ${group} makes no progress (lags: ${shown}), although all faults are healed.`,
       )
     }
     await (lags === undefined ? sleep(world, RETRY_MS) : worker.work({ id: 0, count: 2 + partitionsOf(topics).length }))
   }
+}
+
+/** A write that no leader has verified can leave a transaction open forever. `L5 transactions end` checks all others. */
+async function areAtOpenTransactions({ client }: ActorSession, behind: readonly Lag[]): Promise<boolean> {
+  const reader = client.consumer({ isolationLevel: 'read_committed' })
+  const [ends, stableEnds] = await Promise.all([client.offsets(behind, 'latest'), reader.endOffsets(behind)])
+  reader.close()
+  if (ends.kind !== 'ok' || stableEnds.kind !== 'ok') return false
+  return behind.every((one) => {
+    const offsetIn = (offsets: readonly EndOffset[]) => offsets.find((each) => keyOf(each) === keyOf(one))!.offset
+    return one.lag === offsetIn(ends.value) - offsetIn(stableEnds.value)
+  })
 }
