@@ -27,7 +27,7 @@ import { countOffsets, looksLikeBatch } from './last-batch.ts'
 import { isInReach } from './roll.ts'
 import { markerIn, type Scan, scanBatches } from './scan.ts'
 import type { Segment } from './segment.ts'
-import { findWrongByte, hasZeroSector, isZeroSector } from './wrong-byte.ts'
+import { findWrongByte, hasZeroSector, isZeroSector, sectorStart } from './wrong-byte.ts'
 
 /** So many zeros at the end of a batch may be what an interrupted write has left out. */
 const TORN_END_BYTES = 16
@@ -183,10 +183,11 @@ class Surveyor {
     return sizeBytes >= BATCH_HEADER_BYTES && this.#position + sizeBytes <= this.#until
   }
 
-  /** Whether the bytes from the current batch to `end` are all zeros in some sector. Those of a right base offset do not count. */
+  /** Whether the bytes from the current batch to `end` are all zeros in some sector that has more than a right base offset. */
   async #hasZeroSector({ baseOffset }: BatchHeader, end: number): Promise<boolean> {
     const step = ZERO_SEARCH_BYTES
-    const start = this.#position + (baseOffset === this.#offset ? BATCH_FIELD.batchLength : 0)
+    const skipped = baseOffset === this.#offset ? BATCH_FIELD.batchLength : 0
+    const start = Math.max(this.#position, sectorStart(this.#position + skipped))
     for (let from = start; from < end; from += step - (from % step)) {
       if (hasZeroSector(await this.#read(from, Math.min(end - from, step - (from % step))), from)) return true
     }

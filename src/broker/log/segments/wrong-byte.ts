@@ -36,8 +36,12 @@ export function hasZeroSector(bytes: Uint8Array, position: number): boolean {
 
 /** Whether the batch has only zeros in the sector of this byte. */
 export function isZeroSector(batch: Uint8Array, position: number, index: number): boolean {
-  const start = index - ((position + index) % SECTOR_BYTES)
+  const start = sectorStart(position + index) - position
   return batch.subarray(Math.max(start, 0), start + SECTOR_BYTES).every((byte) => byte === 0)
+}
+
+export function sectorStart(position: number): number {
+  return position - (position % SECTOR_BYTES)
 }
 
 /** A CRC is linear, so running it backwards on the difference of two checksums arrives at the difference of the bytes. */

@@ -100,3 +100,14 @@ it('a compacted log keeps its later segments if the last batch of one follows a 
   const compressed = changed([recordCount + 3, crc], 4)(at(3, BATCHES['a compressed batch']()))
   expect(await recovered({ 0: [compressed], 7: [at(7, batchOf())] }, 'compact')).toEqual([0, 8])
 })
+
+it.each([9, 10, 11])(
+  'the zeros of a length are no lost sector if %i bytes of the batch are in that sector',
+  async (bytes) => {
+    const sized = (length: number) => batchOf({ values: ['x'.repeat(length)] })
+    const first = sized(300 + 512 - bytes - sized(300).length)
+    expect(first.length).toBe(512 - bytes)
+    const last = changed([recordCount + 2, crc, crc + 3], 0x80)(at(1, plain()))
+    expect(await recovered({ 0: [at(0, first), last] })).toEqual([1, 5])
+  },
+)
