@@ -128,7 +128,7 @@ function moveTo(
   if (next === standing || (next === 'shutdown-now' && state.broker(brokerId)?.fenced === true)) {
     return controller.whenCommitted(done)
   }
-  if (next === 'unfenced') return unfenceBroker(controller, brokerId, done)
+  if (next === 'unfenced') return unfence(controller, state.broker(brokerId)!, done)
   if (next !== 'controlled-shutdown') return fenceBrokers(controller, [brokerId], done)
   const { epoch } = controller
   beginControlledShutdown(controller, brokerId, (refusal) => {
@@ -136,6 +136,17 @@ function moveTo(
     if (refusal === undefined && controller.epoch === epoch && sessions.shutdownOffset(brokerId) < 0) {
       sessions.noteShutdownOffset(brokerId, controller.nextOffset - 1)
     }
+    done(refusal)
+  })
+}
+
+/** The session begins with the response. The elections may take most of a session, which would fence the broker again and again. */
+function unfence(controller: Controller, { brokerId, brokerEpoch }: BrokerImage, done: Decided): void {
+  const { sessions, options } = controller
+  const endWait = sessions.noteWaiting(brokerId, brokerEpoch, options.world.clock.monotonicUs())
+  unfenceBroker(controller, brokerId, (refusal) => {
+    endWait?.()
+    sessions.renew(brokerId, brokerEpoch, options.world.clock.monotonicUs())
     done(refusal)
   })
 }

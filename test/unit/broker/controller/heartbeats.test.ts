@@ -177,6 +177,19 @@ describe('a broker that falls silent', () => {
     expect(cluster.partition('t')).toMatchObject({ leader: 3, isr: [3], leaderEpoch: 1, partitionEpoch: 1 })
   })
 
+  it('has a whole session after the response that unfences it, which waits for its elections', async () => {
+    await cluster.join(2)
+    await cluster.create(assigned('t', [2]))
+    await cluster.advance(9100)
+    const sentUs = cluster.machine.world.clock.monotonicUs()
+    await cluster.heartbeat(2)
+    expect(cluster.machine.world.clock.monotonicUs()).toBeGreaterThan(sentUs + 1)
+    await cluster.advance(9000)
+    expect(broker(2)!.fenced).toBe(false)
+    await cluster.advance(1)
+    expect(broker(2)!.fenced).toBe(true)
+  })
+
   it('is unfenced by its next heartbeat, and leads the partitions that had no leader', async () => {
     await cluster.join(2)
     await cluster.create(assigned('t', [2]))
