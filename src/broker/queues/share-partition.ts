@@ -224,6 +224,8 @@ export class SharePartition {
     this.#dropDeliveries(outcome)
     this.load()
     replaced.close(outcome)
+    // A fetch that has waited for this partition's turn may take the records of others now.
+    this.#confirmOrWake()
     this.#host.drained(this)
   }
 

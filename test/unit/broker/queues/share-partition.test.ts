@@ -17,7 +17,14 @@ import { PartitionFixture } from '../handlers/partition-fixture.ts'
 
 let broker: PartitionFixture
 let asked: Asked
-let coordinator: { startOffset: number; stateBatches: object[]; error: ErrorCode; delayMs: number; writes: object[] }
+let coordinator: {
+  startOffset: number
+  stateBatches: object[]
+  error: ErrorCode
+  delayMs: number
+  readMs: number
+  writes: object[]
+}
 let failingChecks: number
 let ann: Member
 let bob: Member
@@ -27,7 +34,7 @@ type Member = ReturnType<typeof member>
 beforeEach(async () => {
   broker = await PartitionFixture.start({}, { settings: { 'group.share.max.share.sessions': '3' } })
   broker.commit(decoded({ type: 'FeatureLevelRecord', version: 0, name: 'share.version', featureLevel: 1 }))
-  coordinator = { startOffset: 0, stateBatches: [], error: errorCode.NONE, delayMs: 1, writes: [] }
+  coordinator = { startOffset: 0, stateBatches: [], error: errorCode.NONE, delayMs: 1, readMs: 1, writes: [] }
   failingChecks = 0
   const { machine, image, settings, partitions } = broker
   const { world } = machine
@@ -36,7 +43,8 @@ beforeEach(async () => {
     call(operation, _key, fields, done) {
       if (operation === 'summarize' && failingChecks-- > 0)
         return void world.clock.setTimer(0, () => done(errorCode.COORDINATOR_NOT_AVAILABLE, undefined))
-      const { error, delayMs } = operation === 'write' ? coordinator : { error: errorCode.NONE, delayMs: 1 }
+      const ofRead = { error: errorCode.NONE, delayMs: operation === 'read' ? coordinator.readMs : 1 }
+      const { error, delayMs } = operation === 'write' ? coordinator : ofRead
       if (operation === 'write') coordinator.writes.push(fields)
       if ('stateBatches' in fields && error === errorCode.NONE) progress = fields
       const stored = { ...coordinator, ...(operation === 'summarize' && progress) }
@@ -119,6 +127,16 @@ describe('a fetch', () => {
     await append(2)
     await broker.pass(100)
     expect(await Promise.race([fetched, 'still waiting'])).toBe('0-1#1')
+  })
+
+  it('is woken if the state that it has waited for is dropped', async () => {
+    append(2)
+    await ann.fetch()
+    await broker.pass(1100)
+    Object.assign(coordinator, { stateEpoch: 8, readMs: 400 })
+    const fetched = bob.startFetch({ maxWaitMs: 0 })
+    await broker.pass(100)
+    expect(await Promise.race([fetched, 'still waiting'])).toBe('')
   })
 
   it('waits for memory', async () => {
