@@ -285,6 +285,9 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
       },
     ],
   },
+  'false-alarms/damaged-replica-without-a-leader': {
+    patches: [{ file: 'sim/invariants/metadata/images.ts', replace: 'isBeingRepaired(replica)', by: 'false' }],
+  },
   'false-alarms/unadded-write-without-verification': {
     patches: [
       {

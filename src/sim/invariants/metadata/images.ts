@@ -9,6 +9,7 @@ import { sameOrder } from '../../model/metadata/node-lists.ts'
 import type { Model } from '../../model/model.ts'
 import type { Node } from '../../model/nodes/node.ts'
 import { guarantee, innerCheck, protocolRule } from '../invariant.ts'
+import { isBeingRepaired } from '../replicas/damage.ts'
 
 /** States at equal positions are compared as in TigerBeetle's state checker. The state holds the first image at each offset. */
 export const metadataMatching = protocolRule('S7 metadata matching', {
@@ -125,7 +126,9 @@ export function convergenceProblem(model: Model, { core, endOffset }: Omit<FactO
     if (core.includes(id) && isFenced !== false) return `broker ${id} is ${isFenced ? 'fenced' : 'not registered'}`
   }
   for (const partition of model.metadata.partitions.values()) {
-    const misplaced = partition.replicas.find((id) => core.includes(id) && !model.metadata.isAvailable(partition, id))
+    const misplaced = partition.replicas.find(
+      (id) => core.includes(id) && !model.metadata.isAvailable(partition, id) && !awaitsRepair(model, partition, id),
+    )
     if (misplaced !== undefined)
       return `broker ${misplaced} cannot lead ${model.metadata.nameOf(partition)}, because it lacks that log directory`
     const full = partition.replicas.find((id) => core.includes(id) && isReportedFull(partition, id))
@@ -133,4 +136,10 @@ export function convergenceProblem(model: Model, { core, endOffset }: Omit<FactO
   }
   const unknown = core.find((id) => model.voters.includes(id) && !model.metadata.controllers.includes(id))
   return unknown === undefined ? undefined : `controller ${unknown} is not registered`
+}
+
+/** A damaged replica stays out of service until it has a leader to copy from. */
+function awaitsRepair(model: Model, partition: CommittedPartition, id: number): boolean {
+  const replica = model.node(id).replicas.get(model.metadata.nameOf(partition))
+  return partition.leader < 0 && replica !== undefined && isBeingRepaired(replica)
 }
