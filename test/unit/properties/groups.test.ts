@@ -1,7 +1,11 @@
+import { expect, test, vi } from 'vitest'
+import { correctRules } from '../../../src/broker/rules.ts'
 import { property as classic } from '../../../src/properties/groups/classic-groups.property.ts'
 import { property as offsets } from '../../../src/properties/groups/committed-offsets.property.ts'
 import { property as consumer } from '../../../src/properties/groups/consumer-groups.property.ts'
+import { GroupScene } from '../../../src/properties/groups/group-scene.ts'
 import { property as mixed } from '../../../src/properties/groups/mixed-groups.property.ts'
+import { apis } from '../../../src/protocol/apis.ts'
 import { amount } from '../../support/amount.ts'
 import { testProperty } from './in-vitest.ts'
 
@@ -29,3 +33,27 @@ testProperty(offsets, [
   'kip-447-pending-offsets-ignored',
   'kip-447-zombie-commits-in-a-transaction',
 ])
+
+test('the model allows a classic group that has replaced an empty consumer group, and could not be stored', () => {
+  const context = { rules: correctRules, reach: vi.fn(), setUp: vi.fn(), note: vi.fn(), isTold: false }
+  const { broker } = new GroupScene({ timersLateMs: 0, partitions: 1, settings: {} }, context, ['classic'])
+  const member = {
+    groupId: 'g',
+    memberId: 'm',
+    rebalanceTimeoutMs: 500,
+    subscribedTopicNames: ['a'],
+    topicPartitions: [],
+  }
+  broker.heal()
+  for (const memberEpoch of [0, -1]) {
+    broker.request(apis.consumerGroupHeartbeat, { ...member, memberEpoch })
+    broker.pass(50)
+  }
+  Object.assign(broker.partitions.all[0]!, { appendsBeforeFailure: 1, failingAppends: 1 })
+  const join = { groupId: 'g', memberId: '', sessionTimeoutMs: 1000, protocolType: 'consumer', protocols: [] }
+  broker.request(apis.joinGroup, join)
+  const types: string[] = []
+  broker.request(apis.listGroups, {}, {}, ({ groups }) => types.push(...groups.map(({ groupType }) => groupType)))
+  broker.pass(50)
+  expect(types).toEqual(['classic'])
+})

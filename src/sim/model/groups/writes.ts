@@ -50,6 +50,8 @@ export function applyLoad(term: Term): void {
 export function applyWrite({ term, group, before, after, records, call }: FactOf<'GroupWritten'>, batch: Batch): void {
   const { classic, consumer } = after
   applyRecords(group, records, after, batch)
+  // A join that deletes an empty consumer group goes on to create a classic one, even if it cannot store that.
+  group.mayLinger ||= call?.api === 'JoinGroup' && records.some(deletesGroup)
   if (call !== undefined) Object.assign(call, { after, needsEnd: batch.header.lastOffset + 1 })
   group.usedUs = term.nowUs
   if (consumer !== before.consumer) group.changedUs = term.nowUs
