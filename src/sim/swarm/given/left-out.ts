@@ -30,6 +30,8 @@ const timely: { readonly [Name in BrokerSettingName]?: readonly [number, number]
   'controller.quorum.retry.backoff.ms': [5, 500],
   'replica.lag.time.max.ms': [200, 60_000],
   'replica.fetch.wait.max.ms': [50, 2000],
+  // Each commit would take a whole wait of the followers, which is longer than the timeouts of the simulated clients.
+  'replica.fetch.min.bytes': [0, 1],
   'replica.fetch.backoff.ms': [20, 5000],
   'replica.socket.timeout.ms': [500, 60_000],
   'connections.max.idle.ms': [4000, Infinity],

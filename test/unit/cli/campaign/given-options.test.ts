@@ -135,6 +135,7 @@ test.for<[Record<string, string>, string[]]>([
   [{ 'broker.session.timeout.ms': '600000' }, ['progress']],
   [{ 'broker.heartbeat.interval.ms': '5000' }, ['progress']],
   [{ 'log.retention.check.interval.ms': '1' }, ['progress']],
+  [{ 'replica.fetch.min.bytes': '1024' }, ['progress']],
 ])('%j leaves %j unjudged', ([settings, allowances]) => {
   expect(leftOutBy(settings).map(({ allowance }) => allowance)).toEqual(allowances)
 })
