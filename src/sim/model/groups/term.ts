@@ -183,12 +183,12 @@ export class Term {
     return this.nowUs - Math.max(0, deadline.ms) * 1000 - this.#driftUs(deadline) - 2 * this.node.momentUs
   }
 
-  #postponedUs({ sinceUs }: Deadline): number {
+  #postponedUs({ sinceUs }: Pick<Deadline, 'sinceUs'>): number {
     return this.#model.clock.postponedUs(this.node.id, Math.max(sinceUs, this.loadedUs))
   }
 
   get #retriedUs(): number {
-    return this.failedUs === undefined ? 0 : this.failedUs + WRITE_RETRY_US
+    return this.failedUs === undefined ? 0 : this.#postponedUs({ sinceUs: this.failedUs }) + WRITE_RETRY_US
   }
 
   #driftUs({ ms }: Deadline): number {

@@ -7,7 +7,7 @@ import { ObservedCluster } from '../../../../../src/properties/fixtures/observed
 import { type Api, apis } from '../../../../../src/protocol/apis.ts'
 import { readMessage, writeMessage } from '../../../../../src/protocol/codec.ts'
 import { encodeEndTxnMarker } from '../../../../../src/protocol/control-records.ts'
-import type { ErrorCode } from '../../../../../src/protocol/errors.ts'
+import { type ErrorCode, errorCode } from '../../../../../src/protocol/errors.ts'
 import { encodeGroupRecord, type GroupRecordInput } from '../../../../../src/protocol/group-records/table.ts'
 import { encodeResponse } from '../../../../../src/protocol/headers.ts'
 import { Reader } from '../../../../../src/protocol/reader.ts'
@@ -88,6 +88,11 @@ export class CoordinatorScene {
     const baseOffset = this.#endOffset
     this.#append(records)
     return this.#trace({ type: 'CoordinatorWrote', partition, baseOffset, endOffset: this.#endOffset, error: 0 })
+  }
+
+  failToWrite(): this {
+    const offsets = { baseOffset: this.#endOffset, endOffset: this.#endOffset }
+    return this.#trace({ type: 'CoordinatorWrote', partition, ...offsets, error: errorCode.KAFKA_STORAGE_ERROR })
   }
 
   /** Writes records in the open transaction of the scene's producer. */

@@ -102,6 +102,14 @@ describe('L6 silent members are removed', () => {
     scene.cluster.clock.apply({ node: 1, resource: 'process', untilUs: 5_000_000 })
     expect(scene.pass(5000).violation).toBeUndefined()
   })
+
+  test('a pause also postpones the retry of a removal that could not be written', () => {
+    const scene = new CoordinatorScene(name, { stored: aAlone })
+    for (const ms of [SESSION_MS, ...Array(9).fill(1000)]) scene.pass(ms).failToWrite()
+    scene.cluster.clock.apply({ node: 1, resource: 'process', isStall: true, untilUs: scene.cluster.nowUs + 5_000_000 })
+    expect(scene.pass(6000).violation).toBeUndefined()
+    expect(scene.pass(SESSION_MS + 400).violation).toContain('a is still a member')
+  })
 })
 
 describe('S16 rebalances have a cause', () => {
