@@ -1,11 +1,11 @@
 import { expect, test, vi } from 'vitest'
-import { correctRules } from '../../../src/broker/rules.ts'
 import { property as classic } from '../../../src/properties/groups/classic-groups.property.ts'
 import { property as offsets } from '../../../src/properties/groups/committed-offsets.property.ts'
 import { property as consumer } from '../../../src/properties/groups/consumer-groups.property.ts'
 import { GroupScene } from '../../../src/properties/groups/group-scene.ts'
 import { property as mixed } from '../../../src/properties/groups/mixed-groups.property.ts'
 import { apis } from '../../../src/protocol/apis.ts'
+import { allRules } from '../../../src/sim/mutants/rules.ts'
 import { amount } from '../../support/amount.ts'
 import { testProperty } from './in-vitest.ts'
 
@@ -35,7 +35,7 @@ testProperty(offsets, [
 ])
 
 test('the model allows a classic group that has replaced an empty consumer group, and could not be stored', () => {
-  const context = { rules: correctRules, reach: vi.fn(), setUp: vi.fn(), note: vi.fn(), isTold: false }
+  const context = { rules: allRules, reach: vi.fn(), setUp: vi.fn(), note: vi.fn(), isTold: false }
   const { broker } = new GroupScene({ timersLateMs: 0, partitions: 1, settings: {} }, context, ['classic'])
   const member = {
     groupId: 'g',
