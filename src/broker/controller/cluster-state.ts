@@ -15,7 +15,7 @@ import type { Acls } from '../metadata/acl-table.ts'
 import type { BrokerImage } from '../metadata/broker-image.ts'
 import type { ResourceSettings } from '../metadata/config-table.ts'
 import { noListener } from '../metadata/delta.ts'
-import { refuseUnsupported } from '../metadata/features.ts'
+import { ELIGIBLE_LEADER_REPLICAS, refuseUnsupported } from '../metadata/features.ts'
 import { MetadataError } from '../metadata/metadata-error.ts'
 import { type ControllerImage, MetadataState } from '../metadata/metadata-state.ts'
 import type { PartitionImage } from '../metadata/partition-image.ts'
@@ -135,6 +135,11 @@ export class ClusterState {
   /** 0 if the feature is disabled. */
   featureLevel(name: string): number {
     return this.#metadata.features.get(name)?.featureLevel ?? 0
+  }
+
+  /** Whether eligible leader replicas (KIP-966) are enabled. */
+  get tracksEligible(): boolean {
+    return this.featureLevel(ELIGIBLE_LEADER_REPLICAS) > 0
   }
 
   get acls(): Acls {

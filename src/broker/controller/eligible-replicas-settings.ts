@@ -10,7 +10,6 @@
 import { CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
-import { ELIGIBLE_LEADER_REPLICAS } from '../metadata/features.ts'
 import type { TopicImage } from '../metadata/topic-table.ts'
 import type { ClusterState } from './cluster-state.ts'
 import type { Controller } from './controller.ts'
@@ -27,7 +26,7 @@ export function problemOfMinInSync(
   name: string,
   value: string | null,
 ): Refusal | undefined {
-  if (name !== MIN_IN_SYNC || resourceType !== CONFIG_RESOURCE.broker || !tracksEligible(state)) return undefined
+  if (name !== MIN_IN_SYNC || resourceType !== CONFIG_RESOURCE.broker || !state.tracksEligible) return undefined
   if (resourceName !== '') {
     return new Refusal(errorCode.INVALID_CONFIG, `Broker-level ${MIN_IN_SYNC} cannot be altered while ELR is enabled.`)
   }
@@ -40,7 +39,7 @@ export function afterChangedSettings(
   state: ClusterState,
   records: readonly MetadataRecord[],
 ): readonly MetadataRecord[] {
-  if (!tracksEligible(state)) return []
+  if (!state.tracksEligible) return []
   return records.flatMap((record) => {
     if (record.type !== 'ConfigRecord' || record.name !== MIN_IN_SYNC) return []
     return forget(state, record.resourceType === CONFIG_RESOURCE.topic ? record.resourceName : undefined)
@@ -61,10 +60,6 @@ export function beforeTracking({ state, options }: Controller): readonly Metadat
 /** Sets the cluster-wide value to this node's static value. */
 export function minInSyncOfCluster(settings: Controller['options']['settings']): MetadataRecord {
   return configRecord(CONFIG_RESOURCE.broker, '', MIN_IN_SYNC, String(settings.valueAtStart(MIN_IN_SYNC)))
-}
-
-export function tracksEligible(state: ClusterState): boolean {
-  return state.featureLevel(ELIGIBLE_LEADER_REPLICAS) > 0
 }
 
 /** Clears the ELR of one topic or of all, except for partitions that have no other candidate. */

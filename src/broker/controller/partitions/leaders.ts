@@ -11,7 +11,6 @@ import { NO_LEADER } from '../../../protocol/constants.ts'
 import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import { isActive } from '../../metadata/broker-image.ts'
-import { ELIGIBLE_LEADER_REPLICAS } from '../../metadata/features.ts'
 import { directoryIn, type PartitionImage } from '../../metadata/partition-image.ts'
 import type { ClusterState } from '../cluster-state.ts'
 import type { Decider } from '../decider.ts'
@@ -164,7 +163,6 @@ function changesOnLeave(
   { isUnsafe = false, isMeant = () => true }: Departure,
 ): PartitionChange[] {
   const { state } = controller
-  const tracksEligible = state.featureLevel(ELIGIBLE_LEADER_REPLICAS) > 0
   const unsafe = isUnsafe ? { unsafeReplicas: brokerIds } : {}
   const stays = (id: number): boolean => !brokerIds.includes(id)
   const serves = (id: number): boolean => stays(id) && isActive(state.broker(id))
@@ -174,7 +172,7 @@ function changesOnLeave(
     if (!leaves || !isMeant(partition)) return undefined
     const left = isr.filter(stays)
     // Without an ELR the ISR must keep one member. That is the leader, if there is one, because it has the longest log.
-    const last = tracksEligible || left.length > 0 ? [] : leader === NO_LEADER ? isr.slice(0, 1) : [leader]
+    const last = state.tracksEligible || left.length > 0 ? [] : leader === NO_LEADER ? isr.slice(0, 1) : [leader]
     return { isr: [...left, ...last], ...unsafe }
   })
 }

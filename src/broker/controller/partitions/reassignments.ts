@@ -15,7 +15,6 @@ import { replicasProblem } from '../assignments.ts'
 import type { ClusterState } from '../cluster-state.ts'
 import type { Controller } from '../controller.ts'
 import { type Deadline, whyNotBegin } from '../deadline.ts'
-import { tracksEligible } from '../eligible-replicas-settings.ts'
 import type { PartitionChange } from '../records.ts'
 import { Refusal } from '../refusal.ts'
 import { mayBeUnclean } from '../topic-defaults.ts'
@@ -150,7 +149,7 @@ function cancel(
   const goal = { replicas: before, addingReplicas: [], removingReplicas: [], isr: isr.filter(wasThere) }
   const changeTo = changesOfTopic(controller, name)
   // An ELR that is left from before the feature was turned off counts only for a partition without an ISR.
-  const complete = [...isr, ...(isr.length === 0 || tracksEligible(controller.state) ? eligibleLeaderReplicas : [])]
+  const complete = [...isr, ...(isr.length === 0 || controller.state.tracksEligible ? eligibleLeaderReplicas : [])]
   if ((complete.length > 0 ? complete : lastKnownElr).some(wasThere)) return changeTo(partition, goal)
   // Only the replicas being dropped are in sync.
   if (!mayBeUnclean(controller, name)) {

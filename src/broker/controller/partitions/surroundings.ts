@@ -5,7 +5,6 @@ import { isActive } from '../../metadata/broker-image.ts'
 import type { PartitionImage } from '../../metadata/partition-image.ts'
 import type { Decider } from '../decider.ts'
 import { directoryOf, isOnlineDirectory } from '../directories.ts'
-import { tracksEligible } from '../eligible-replicas-settings.ts'
 import type { PartitionChange } from '../records.ts'
 import { mayBeUnclean, minInSyncOf } from '../topic-defaults.ts'
 import { changeTowards, type PartitionGoal, type PartitionSurroundings } from './partition-change.ts'
@@ -27,7 +26,7 @@ export function changesOfTopic(
     rules: options.rules,
     directoryOf: (brokerId: number) => directoryOf(state, brokerId),
     minInSync: minInSyncOf(controller, topic),
-    tracksEligible: tracksEligible(state),
+    tracksEligible: state.tracksEligible,
     overrule: overrulingOf(controller, topic),
   }
   const election = mayBeUnclean(controller, topic) ? ('unclean' as const) : ('online' as const)
