@@ -7,7 +7,8 @@ import type { BatchHeader } from '../../protocol/record-batch.ts'
 import type { World } from '../../world/world.ts'
 import { joinPath } from './files.ts'
 import { type RangeFile, rangeFilesOf } from './range-files.ts'
-import { type SurveyEnd, surveyBatches } from './segments/survey.ts'
+import type { Place } from './segments/invalid-batch.ts'
+import { surveyBatches } from './segments/survey.ts'
 
 /** One read returns batches until it has this many bytes. */
 const READ_BYTES = 1024 * 1024
@@ -24,7 +25,7 @@ export class KeptRecords {
   readonly #directory: string
   #files: readonly RangeFile[]
   /** Where the last read of each file has reached its offset, so that the next one need not begin at the start. */
-  readonly #places = new WeakMap<RangeFile, SurveyEnd>()
+  readonly #places = new WeakMap<RangeFile, Place>()
   #isReading = false
 
   /** `names` are those of the files in the directory. */

@@ -36,6 +36,12 @@ import { hashOf } from '../consumer/target.ts'
 /** It differs from the hash of any topics, even of none, so the next heartbeat computes a new target. */
 const OUTDATED_HASH = 'ffffffffffffffff'
 
+interface Claimant {
+  readonly member: ConsumerMember
+  /** All that it has listed as its own in JoinGroup. */
+  readonly listed: Assignment
+}
+
 /** The records of the upgraded group in Kafka's order, or Kafka's message for why it cannot be upgraded. */
 export function upgraded(
   groupId: string,
@@ -46,11 +52,11 @@ export function upgraded(
   if (!migration.mayUpgrade) return refuse('online upgrade is disabled.')
   if (group.protocolType !== CONSUMERS) return refuse('the group does not use the consumer embedded protocol.')
   if (group.members.size > sizeMax) return refuse('the group size exceeds the consumer group maximum size.')
-  const claimants: ConsumerMember[] = []
+  const claimants: Claimant[] = []
   for (const each of group.members.values()) {
-    const member = memberFrom(each, group, topics)
-    if (typeof member === 'string') return refuse(member)
-    claimants.push(member)
+    const claimant = claimantFrom(each, group, topics)
+    if (typeof claimant === 'string') return refuse(claimant)
+    claimants.push(claimant)
   }
   const members = withSingleOwners(claimants)
   const isTarget = group.phase.kind === 'stable' && isComplete(members, topics)
@@ -65,18 +71,19 @@ export function upgraded(
 }
 
 /** A custom assignor may have given a partition to two members, and a member that missed a generation lists those of others. */
-function withSingleOwners(members: readonly ConsumerMember[]): readonly ConsumerMember[] {
+function withSingleOwners(claimants: readonly Claimant[]): readonly ConsumerMember[] {
   const taken = new Set<string>()
   const take = (claim: Assignment): Assignment => {
     const free = where(claim, (topicId, partition) => !taken.has(partitionKey(topicId, partition)))
     for (const [topicId, partitions] of free) for (const each of partitions) taken.add(partitionKey(topicId, each))
     return free
   }
-  const withAssignments = members.map((member) => ({ ...member, assigned: take(member.assigned) }))
-  return withAssignments.map((member) => {
-    const revoking = take(member.revoking)
+  const withAssignments = claimants.map((each) => ({ ...each, assigned: take(each.member.assigned) }))
+  return withAssignments.map(({ member, assigned, listed }) => {
+    const revoking = take(listed)
     const state = revoking.size > 0 ? memberState.revoking : memberState.stable
-    return { ...member, state, revoking, assignmentEpochs: assignedIn(member.epoch, joined(member.assigned, revoking)) }
+    const assignmentEpochs = assignedIn(member.epoch, joined(assigned, revoking))
+    return { ...member, state, assigned, revoking, assignmentEpochs }
   })
 }
 
@@ -96,8 +103,7 @@ function isComplete(members: readonly ConsumerMember[], topics: TopicsOfCluster)
   return missing === 0
 }
 
-/** `revoking` has all that the member has listed as its own. */
-function memberFrom(member: ClassicMember, group: ClassicGroup, topics: TopicsOfCluster): ConsumerMember | string {
+function claimantFrom(member: ClassicMember, group: ClassicGroup, topics: TopicsOfCluster): Claimant | string {
   const { id, instanceId, clientId, clientHost, rebalanceTimeoutMs, sessionTimeoutMs, protocols } = member
   const subscription = subscriptionIn(protocols, topics)
   const given = member.assignment.length === 0 ? undefined : readAssignment(member.assignment)
@@ -115,7 +121,7 @@ function memberFrom(member: ClassicMember, group: ClassicGroup, topics: TopicsOf
   const unassigned = group.phase.kind === 'stable' ? [] : subscription.owned
   const assigned = assignmentFrom(given === undefined ? unassigned : withIds(given.assignedPartitions, topics))
   const epoch = group.generation
-  return {
+  const converted = {
     ...newMember(id),
     instanceId,
     clientId,
@@ -127,6 +133,6 @@ function memberFrom(member: ClassicMember, group: ClassicGroup, topics: TopicsOf
     epoch,
     previousEpoch: epoch,
     assigned,
-    revoking: assignmentFrom(subscription.owned),
   }
+  return { member: converted, listed: assignmentFrom(subscription.owned) }
 }

@@ -12,8 +12,8 @@ import {
   unusedName,
 } from '../files.ts'
 import { describeStray, saveEnd } from '../saved-records.ts'
+import { findBatchAfter } from '../segments/invalid-batch.ts'
 import type { Segment } from '../segments/segment.ts'
-import { findBatchAfter } from '../segments/survey.ts'
 import { finishSwap, isSwapped } from './swap-recovery.ts'
 
 export interface LogFilesOptions {

@@ -28,7 +28,7 @@ export function findWrongByte(batch: Uint8Array, position: number, { crc32c }: C
 
 /** Whether these bytes, which begin at `position` of their file, are all zeros in some sector. */
 export function hasZeroSector(bytes: Uint8Array, position: number): boolean {
-  for (let index = 0; index < bytes.length; index += SECTOR_BYTES - ((position + index) % SECTOR_BYTES)) {
+  for (let index = 0; index < bytes.length; index = sectorStart(position + index) + SECTOR_BYTES - position) {
     if (isZeroSector(bytes, position, index)) return true
   }
   return false
