@@ -7,6 +7,7 @@
 
 import type { Client } from '../client/client.ts'
 import type { ClientOptions, ProducerOptions } from '../client/options.ts'
+import type { TopicPartition } from '../client/topic-partition.ts'
 import type { Compression } from '../protocol/record-batch.ts'
 import type { World } from '../world/world.ts'
 import type { Removals } from './checker/removals.ts'
@@ -94,6 +95,8 @@ export interface ActorSession {
   readonly cleanup: Cleanup
   /** Options that are added to, or override, those of every producer of the actor. */
   readonly producerOptions?: Pick<ProducerOptions, 'firstSequence' | 'deliveryTimeoutMs' | 'maxBlockMs' | 'batchBytes'>
+  /** Whether a transaction may stay open forever at or before this offset. Only a simulator knows that. Default: never. */
+  readonly mayHangAt?: (partition: TopicPartition, offset: number) => boolean
   /** Monotonic time at which the workload began, by this world's clock. */
   readonly startUs: number
 }

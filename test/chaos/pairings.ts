@@ -280,13 +280,13 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
     patches: [
       {
         file: 'workloads/job-queue/job-queue.ts',
-        replace: 'await areAtOpenTransactions(session, behind)',
+        replace: 'await areAtHangingTransactions(session, behind)',
         by: 'false',
       },
     ],
   },
   'false-alarms/damaged-replica-without-a-leader': {
-    patches: [{ file: 'sim/invariants/metadata/images.ts', replace: 'isBeingRepaired(replica)', by: 'false' }],
+    patches: [{ file: 'sim/invariants/metadata/images.ts', replace: 'partition.leader < 0 && isDamaged', by: 'false' }],
   },
   'false-alarms/unadded-write-without-verification': {
     patches: [

@@ -11,6 +11,7 @@ import type { ClientOptions } from '../../client/options.ts'
 import type { Api } from '../../protocol/apis.ts'
 import type { History } from '../../workloads/history/history.ts'
 import type { Excuses } from '../../workloads/judge-history.ts'
+import type { ActorSession } from '../../workloads/workload.ts'
 import type { Checks } from '../../world/checks.ts'
 import type { Clock } from '../../world/clock.ts'
 import type { Network } from '../../world/network.ts'
@@ -186,6 +187,8 @@ export interface ProgramContext {
   isDamaged(): boolean
   /** How far such faults have damaged these partitions of the first cluster, or undefined if they have not. */
   damageTo(isOf: (partition: string) => boolean): Extent | undefined
+  /** See `ActorSession`. */
+  readonly mayHangAt: NonNullable<ActorSession['mayHangAt']>
   /** Counts an excuse of the simulator for the campaign's report. */
   readonly isExcused: IsExcused
   /** What the first cluster was allowed to lose or repeat, for the history checker. */

@@ -45,6 +45,7 @@ function startWorkload(workload: Workload, context: ProgramContext): RunningProg
       process,
       topics: planned.topics,
       cleanup,
+      mayHangAt: context.mayHangAt,
       startUs: world.clock.monotonicUs(),
       ...(plan.producers === undefined ? {} : { producerOptions: plan.producers }),
     }

@@ -275,6 +275,10 @@ export class Run implements RunContext {
         hash: (text) => machines.hash.note(hashText(text)),
         isDamaged: () => this.isDamaged,
         damageTo: (isOf) => this.sites[0].model.damageTo(isOf),
+        mayHangAt: ({ topic, partition }, offset) => {
+          const { model } = this.sites[0]
+          return model.transactions.mayHangAt(model.logOf(topic, partition), offset)
+        },
         isExcused: (excuse, hasEvidence) => this.sites[0].model.isExcused(excuse, hasEvidence),
         excuses: () => {
           const { model } = this.sites[0]

@@ -6,7 +6,6 @@
  * because a client cannot see which leader made them. At the end, every group must work off its lag.
  */
 
-import type { EndOffset } from '../../client/topic-partition.ts'
 import { sleep } from '../../world/sleep.ts'
 import { keyOf } from '../actor/actor.ts'
 import { readCommitted } from '../actor/read-all.ts'
@@ -120,7 +119,7 @@ export async function drain(session: ActorSession, group: string, partitionsMin 
       progressUs = world.clock.monotonicUs()
     }
     if (world.clock.monotonicUs() - progressUs > STANDSTILL_MS_MAX * 1000) {
-      if (behind !== undefined && (await areAtOpenTransactions(session, behind))) return worker.leave()
+      if (behind !== undefined && (await areAtHangingTransactions(session, behind))) return worker.leave()
       const shown = lags?.map(({ lag }) => lag).join(', ') ?? 'unknown'
       throw new WorkloadStuck(
         `The share group ${group} makes no progress (lags: ${shown}), although all faults are healed.`,
@@ -130,14 +129,12 @@ export async function drain(session: ActorSession, group: string, partitionsMin 
   }
 }
 
-/** A write that no leader has verified can leave a transaction open forever. `L5 transactions end` checks all others. */
-async function areAtOpenTransactions({ client }: ActorSession, behind: readonly Lag[]): Promise<boolean> {
-  const reader = client.consumer({ isolationLevel: 'read_committed' })
-  const [ends, stableEnds] = await Promise.all([client.offsets(behind, 'latest'), reader.endOffsets(behind)])
-  reader.close()
-  if (ends.kind !== 'ok' || stableEnds.kind !== 'ok') return false
+/** Whether each partition has only the records left that a hanging transaction holds back. */
+async function areAtHangingTransactions({ client, mayHangAt }: ActorSession, behind: readonly Lag[]): Promise<boolean> {
+  const ends = await client.offsets(behind, 'latest')
+  if (ends.kind !== 'ok') return false
   return behind.every((one) => {
-    const offsetIn = (offsets: readonly EndOffset[]) => offsets.find((each) => keyOf(each) === keyOf(one))!.offset
-    return one.lag === offsetIn(ends.value) - offsetIn(stableEnds.value)
+    const { offset } = ends.value.find((each) => keyOf(each) === keyOf(one))!
+    return one.lag > 0 && mayHangAt?.(one, offset - one.lag) === true
   })
 }

@@ -3,13 +3,12 @@ import type { MetadataResponse } from '../../../protocol/messages/03-metadata.ts
 import { ZERO_UUID } from '../../../protocol/uuid.ts'
 import type { SeenRequest } from '../../facts/wire-tap.ts'
 import type { FactOf } from '../../model/facts.ts'
-import { type CommittedPartition, isReportedFull } from '../../model/metadata/cluster-state.ts'
+import { type CommittedPartition, isReportedFull, isWithdrawn } from '../../model/metadata/cluster-state.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import { sameOrder } from '../../model/metadata/node-lists.ts'
 import type { Model } from '../../model/model.ts'
 import type { Node } from '../../model/nodes/node.ts'
 import { guarantee, innerCheck, protocolRule } from '../invariant.ts'
-import { isBeingRepaired } from '../replicas/damage.ts'
 
 /** States at equal positions are compared as in TigerBeetle's state checker. The state holds the first image at each offset. */
 export const metadataMatching = protocolRule('S7 metadata matching', {
@@ -140,6 +139,6 @@ export function convergenceProblem(model: Model, { core, endOffset }: Omit<FactO
 
 /** A damaged replica stays out of service until it has a leader to copy from. */
 function awaitsRepair(model: Model, partition: CommittedPartition, id: number): boolean {
-  const replica = model.node(id).replicas.get(model.metadata.nameOf(partition))
-  return partition.leader < 0 && replica !== undefined && isBeingRepaired(replica)
+  const isDamaged = isWithdrawn(partition, id) && model.node(id).rot.isInFilesOf(model.metadata.nameOf(partition))
+  return model.isExcused('a damaged replica without a leader', partition.leader < 0 && isDamaged)
 }

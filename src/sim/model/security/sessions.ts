@@ -30,8 +30,8 @@ interface Connection {
   session?: Session
   login?: (Login & { readonly imageEnd: number }) | undefined
   mayHaveExpired?: () => boolean
-  /** The latest request since the first response. */
-  latest?: SeenRequest
+  /** The requests since the first response that no response has answered or passed, oldest first. */
+  readonly waiting: SeenRequest[]
 }
 
 /** A throttle time for request time is at most one sample of the quota's window. */
@@ -43,7 +43,7 @@ export class Sessions {
   readonly #clock: UndisturbedClock
   readonly #delays: ConnectionDelays
   /** How a connection begins. */
-  readonly #first: Connection
+  readonly #first: Pick<Connection, 'session'>
   readonly #connections = new Map<number, Connection>()
   readonly #sent = new WeakMap<SeenRequest, Sent>()
 
@@ -63,12 +63,13 @@ export class Sessions {
     this.#sent.set(request, { own, ofControllers })
     const connection = this.#connections.get(request.connection)
     if (connection === undefined) this.#delays.applyFirstRequest(request)
-    else connection.latest = request
+    else connection.waiting.push(request)
   }
 
   applyResponse({ request, body }: SeenResponse, isFromClient: boolean): void {
-    const connection = this.#connections.get(request.connection) ?? { ...this.#first }
+    const connection = this.#connections.get(request.connection) ?? { ...this.#first, waiting: [] }
     this.#connections.set(request.connection, connection)
+    connection.waiting.splice(0, connection.waiting.indexOf(request) + 1)
     this.#delays.applyResponse(request)
     const at = { node: request.server, request, isFromClient }
     const sent = this.#sent.get(request)!
@@ -79,9 +80,8 @@ export class Sessions {
     } else if (request.api === apis.saslAuthenticate) {
       this.#continueLogin(connection, at, body as Decoded<typeof apis.saslAuthenticate.response>)
     } else {
-      const { session, latest = request } = connection
-      // A request that was sent in time has waited behind this one. If the session is over, the node resets the link.
-      if (latest !== request && connection.mayHaveExpired?.())
+      const { session } = connection
+      if (mayBeClosedAtNext(connection))
         this.#clock.apply({ node: request.client, peer: at.node, resource: 'network', untilUs: this.#model.nowUs })
       const states = this.#statesOf(at.node, sent.own)
       const statesOfControllers = () => this.#statesBetween(sent.ofControllers, Infinity)
@@ -140,4 +140,10 @@ export class Sessions {
     const states = this.#model.metadataHistory.since(fromOffset).filter(({ endOffset }) => endOffset <= toOffset)
     return [...new Set(states.map(({ security }) => security))]
   }
+}
+
+/** Whether the next request was sent in time, but has waited behind others until the session may be over. A renewal may be late. */
+function mayBeClosedAtNext({ session, waiting: [next], mayHaveExpired }: Connection): boolean {
+  if (next === undefined || session === undefined || next.api === apis.saslHandshake) return false
+  return next.atUs <= session.expiredUs && mayHaveExpired?.() === true
 }

@@ -97,6 +97,16 @@ export class Transactions {
     return log && this.#placements.get(placeOf(log, header))
   }
 
+  /** Whether a transaction that no coordinator will end may keep readers of committed records from this offset. */
+  mayHangAt(log: PartitionLog | undefined, offset: number): boolean {
+    const producers = log?.replicaAt(log.partition?.leader ?? -1)?.producers.values() ?? []
+    const isHanging = [...producers].some(
+      ({ openTransaction, last }) =>
+        (openTransaction?.firstOffset ?? Infinity) <= offset && this.placementOf(log, last)?.isUnverified === true,
+    )
+    return this.#model.isExcused('a share group at a hanging transaction', isHanging)
+  }
+
   /**
    * Whether the stored states of an id may contradict what clients have seen, because one of them is lost or their log is damaged.
    * A client with an epoch that the coordinator has forgotten may act at any later time.

@@ -80,19 +80,23 @@ test.each([
 )
 
 test.each([
-  { waitMs: 1600, isPipelined: true, isCalm: false },
-  { waitMs: 1400, isPipelined: true, isCalm: true },
-  { waitMs: 1600, isPipelined: false, isCalm: true },
+  { waitMs: 1600, next: 'a request', nextMs: 0, isCalm: false },
+  { waitMs: 1400, next: 'a request', nextMs: 0, isCalm: true },
+  { waitMs: 2600, next: 'a request', nextMs: 2500, isCalm: true },
+  { waitMs: 1600, next: 'a renewal', nextMs: 0, isCalm: true },
+  { waitMs: 1600, next: 'nothing', nextMs: 0, isCalm: true },
 ])(
-  'a response after $waitMs ms of a session of 1500 ms, with a request behind it $isPipelined: calm $isCalm',
-  ({ waitMs, isPipelined, isCalm }) => {
+  'a response after $waitMs ms of a session of 1500 ms, with $next behind it after $nextMs ms: calm $isCalm',
+  ({ waitMs, next, nextMs, isCalm }) => {
     const cluster = started('sasl')
     const authBytes = encodeUtf8('\0alice\0secret')
     cluster.request(1, apis.saslHandshake, { mechanism: 'PLAIN' })({ errorCode: 0 })
     cluster.request(1, apis.saslAuthenticate, { authBytes })({ errorCode: 0, authBytes: encodeUtf8('') })
     const respond = cluster.request(1, apis.listOffsets, { topics: [] })
-    if (isPipelined) cluster.request(1, apis.listOffsets, { topics: [] })
-    cluster.pass(waitMs)
+    cluster.pass(nextMs)
+    if (next === 'a request') cluster.request(1, apis.listOffsets, { topics: [] })
+    if (next === 'a renewal') cluster.request(1, apis.saslHandshake, { mechanism: 'PLAIN' })
+    cluster.pass(waitMs - nextMs)
     respond({ topics: [] })
     expect(cluster.model.calm.hasLasted({ machines: [1, CLIENT] }, NOW_US)).toBe(isCalm)
   },
