@@ -16,7 +16,6 @@ export class ClassicMember extends Member {
   /** The response to JoinGroup, until the member has its assignment. */
   #joined: ResponseOf<'JoinGroup'> | undefined
   #surprisesAtJoin = 0
-  #isSyncRefused = false
 
   poll(): void {
     if (this.#mustJoin) this.#join()
@@ -24,9 +23,9 @@ export class ClassicMember extends Member {
     else this.heartbeat()
   }
 
-  /** If its SyncGroup was refused, joins again without waiting for the next poll, as Kafka's `joinGroupIfNeeded` does. */
-  rejoinIfRefused(): void {
-    if (this.isReady && this.#isSyncRefused) this.#join()
+  /** Takes the next step of a rebalance without waiting for the next poll, as Kafka's `joinGroupIfNeeded` does. */
+  continueRebalance(): void {
+    if (this.isReady && (this.#mustJoin || this.#joined !== undefined)) this.poll()
   }
 
   heartbeat(): void {
@@ -68,7 +67,6 @@ export class ClassicMember extends Member {
     const { isOld, instanceId } = this.profile
     const { subscription } = this
     const { topics, rackId, assignors, rebalanceMs: rebalanceTimeoutMs } = subscription
-    this.#isSyncRefused = false
     if (isOld) this.owned = []
     // The coordinator reads only the metadata of consumers, so it cannot notice that another static member has changed its topics.
     if (instanceId !== null && this.memberId === '' && this.#protocolType !== 'consumer') this.around.surprises.all++
@@ -107,7 +105,6 @@ export class ClassicMember extends Member {
     const assignments = skipAssignment ? [] : this.#assign(members)
     const body = { ...this.#sender, protocolType: this.#protocolType, protocolName, assignments }
     this.send(apis.syncGroup, this.profile.isOld ? 3 : 5, body, ({ errorCode: code, assignment }) => {
-      this.#isSyncRefused = code === errorCode.REBALANCE_IN_PROGRESS
       if (!this.#accepts(code)) return
       if (assignments.length > 0 && known === joinedAt) surprises.assigned = known
       const before = this.owned

@@ -176,13 +176,10 @@ export class GroupScene {
     }
   }
 
-  /**
-   * One round of `settle`. As in Kafka, a consumer group keeps the deadline for SyncGroup running after it has refused one. A member that
-   * waited a round before it rejoined could miss that deadline in every rebalance.
-   */
+  /** One round of `settle`. A member that took a round for each step could miss its rebalance timeout in every rebalance. */
   #pollPromptly(): void {
     this.pollAll(RESPONSE_MS)
-    for (const member of this.members) if (member instanceof ClassicMember) member.rejoinIfRefused()
+    for (const member of this.members) if (member instanceof ClassicMember) member.continueRebalance()
     this.broker.pass(ROUND_MS - RESPONSE_MS)
   }
 

@@ -1,8 +1,9 @@
 import { expect, test, vi } from 'vitest'
 import { property as classic } from '../../../src/properties/groups/classic-groups.property.ts'
+import { ClassicMember } from '../../../src/properties/groups/classic-member.ts'
 import { property as offsets } from '../../../src/properties/groups/committed-offsets.property.ts'
 import { property as consumer } from '../../../src/properties/groups/consumer-groups.property.ts'
-import { GroupScene } from '../../../src/properties/groups/group-scene.ts'
+import { GroupScene, usualSubscription } from '../../../src/properties/groups/group-scene.ts'
 import { property as mixed } from '../../../src/properties/groups/mixed-groups.property.ts'
 import { apis } from '../../../src/protocol/apis.ts'
 import { allRules } from '../../../src/sim/mutants/rules.ts'
@@ -56,4 +57,19 @@ test('the model allows a classic group that has replaced an empty consumer group
   broker.request(apis.listGroups, {}, {}, ({ groups }) => types.push(...groups.map(({ groupType }) => groupType)))
   broker.pass(50)
   expect(types).toEqual(['classic'])
+})
+
+test('classic members with a short rebalance timeout settle after a change of subscription', () => {
+  const context = { rules: allRules, reach: vi.fn(), setUp: vi.fn(), note: vi.fn(), isTold: false }
+  const scene = new GroupScene({ timersLateMs: 0, partitions: 3, settings: {} }, context, ['classic'])
+  const subscription = { ...usualSubscription, topics: ['a', 'b'], rebalanceMs: 300 }
+  const profile = { instanceId: null, subscription }
+  const eager = new ClassicMember(scene, { ...profile, name: 'm1', isOld: true })
+  eager.subscribe({ ...subscription, topics: ['a'] })
+  scene.members.push(eager, new ClassicMember(scene, { ...profile, name: 'm2', isOld: false }))
+  scene.settle()
+  eager.subscribe(subscription)
+  scene.settle()
+  expect(scene.members.map(({ owned }) => owned.length)).toEqual([3, 2])
+  expect(context.reach.mock.calls.flat().filter((state) => state.startsWith('removal'))).toEqual([])
 })
