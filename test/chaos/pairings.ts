@@ -285,6 +285,11 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
       },
     ],
   },
+  'false-alarms/loaded-marker-above-the-high-watermark': {
+    patches: [
+      { file: 'sim/model/queues/loaded-queue.ts', replace: 'Math.max(highWatermark, rebuiltEnd)', by: 'highWatermark' },
+    ],
+  },
   'false-alarms/damaged-replica-without-a-leader': {
     patches: [{ file: 'sim/invariants/metadata/images.ts', replace: 'partition.leader < 0 && isDamaged', by: 'false' }],
   },

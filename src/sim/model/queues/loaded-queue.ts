@@ -153,20 +153,18 @@ export class LoadedQueue {
     return this.replica.mayBeCompacted ? this.replica.batchesOnDisk(offset) : this.replica.batchesFrom(offset)
   }
 
-  /** The state of the transaction that a batch belongs to. A batch without one is committed. */
+  /**
+   * The state of the transaction that a batch belongs to. A batch without one is committed. As in Kafka, a marker that the log had at
+   * its load counts before it is committed, because no snapshot says what was replicated.
+   */
   transactionOf({ header }: Batch): 'open' | 'committed' | 'aborted' {
     if (!header.isTransactional || header.isControl) return 'committed'
     const { producers, highWatermark } = this.replica
-    const own = producers
-      .get(header.producerId)
-      ?.transactions.findLast(({ firstOffset }) => firstOffset <= header.baseOffset)
-    return own === undefined
-      ? 'committed'
-      : own.markerOffset >= highWatermark
-        ? 'open'
-        : own.isAborted
-          ? 'aborted'
-          : 'committed'
+    const { transactions = [], rebuiltEnd = 0 } = producers.get(header.producerId) ?? {}
+    const own = transactions.findLast(({ firstOffset }) => firstOffset <= header.baseOffset)
+    if (own === undefined) return 'committed'
+    if (own.markerOffset >= Math.max(highWatermark, rebuiltEnd)) return 'open'
+    return own.isAborted ? 'aborted' : 'committed'
   }
 
   /** The state of a record that is released or loses its lock. */
