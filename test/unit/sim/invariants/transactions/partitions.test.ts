@@ -158,6 +158,16 @@ describe('orphans', () => {
     )
   })
 
+  test('only an unverified transaction that is still open may hang, and only from its first offset on', () => {
+    const hangsAt = ({ cluster: { model } }: TransactionScene) =>
+      [0, 1, 2, 3].filter((offset) => model.transactions.mayHangAt(model.logOf('orders', 0), offset))
+    const stray = (settings = {}) => opened(settings).finish('abort').produce('late').append()
+    expect(hangsAt(stray(unverified))).toEqual([2, 3])
+    expect(hangsAt(stray(unverified).mark('ABORT'))).toEqual([])
+    expect(hangsAt(stray())).toEqual([])
+    expect(hangsAt(opened(unverified))).toEqual([])
+  })
+
   test('without verification, a late batch of the old protocol is excused', () => {
     const scene = opened(unverified)
     const late = scene.produce('late')
