@@ -24,8 +24,8 @@ export const voterChangesComplete = protocolRule('L3 changes of the voters compl
     const node = model.node(id)
     const set = model.voterSets.at(id)
     if (role !== 'resigned' || model.quorum.partOf(id)?.role !== 'leader' || set.ids.includes(id)) return undefined
-    const hasCause = !node.isServing || node.mayBlameDisk() || node.mayHaveWaited(sinceUs, fetchTimeoutUs(node))
-    if (set.offset < node.deliveredEnd || hasCause) return true
+    if (set.offset < node.deliveredEnd || node.mayHaveWaited(sinceUs, fetchTimeoutUs(node))) return true
+    if (!model.calm.hasLasted({ machines: [id] }, model.nowUs - fetchTimeoutUs(node))) return undefined
     return atOffset(set.offset, `node ${id} resigns before its removal from the voters is committed`)
   },
   UpdateRaftVoterRequest(_, { request: { client }, body, isFromClient }, { voterSets }) {

@@ -1,10 +1,15 @@
 import { expect, test } from 'vitest'
 import { nodeHost } from '../../../../../src/campaign/node-host.ts'
+import { crc32c } from '../../../../../src/compression/crc32c.ts'
+import { ObservedCluster } from '../../../../../src/properties/fixtures/observed-cluster.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'
+import { METADATA_PARTITION } from '../../../../../src/protocol/constants.ts'
 import { errorCode } from '../../../../../src/protocol/errors.ts'
+import { encodeQuorumControlBatch } from '../../../../../src/protocol/quorum-control-records.ts'
 import { ZERO_UUID } from '../../../../../src/protocol/uuid.ts'
 import { describedReplicas } from '../../../../../src/sim/invariants/quorum/described-replicas.ts'
 import { voterCalls } from '../../../../../src/sim/invariants/quorum/voter-calls.ts'
+import { voterChangesComplete } from '../../../../../src/sim/invariants/quorum/voter-progress.ts'
 import { voterViews } from '../../../../../src/sim/invariants/quorum/voter-views.ts'
 import type { Plan } from '../../../../../src/sim/plan/plan.ts'
 import { simulate } from '../../../../../src/sim/run/simulate.ts'
@@ -56,6 +61,23 @@ describeCases(describedReplicas, create, [
   ['a voter that has not fetched has no log end', describing(-1), null],
   ['a voter that has not fetched has a log end', describing(3), 'for replica 3, the log end 3; expected -1'],
 ])
+
+test.each([
+  [true, []],
+  [false, [expect.stringContaining('resigns before its removal')]],
+])('a leader that has removed itself resigns at once; a stall has delayed its term: %s', (isStalled, violations) => {
+  const initialVoters = new Map([1, 2].map((id) => [id, uuid(`${id}`)]))
+  const cluster = new ObservedCluster({ invariants: [voterChangesComplete], nodes: [1, 2], initialVoters })
+  const voter = { voterId: 2, voterDirectoryId: uuid('2'), endpoints: [{ name: 'C', host: 'node-2', port: 9093 }] }
+  const voters = [{ ...voter, kRaftVersionFeature: { minSupportedVersion: 0, maxSupportedVersion: 1 } }]
+  cluster.model.apply({ type: 'ProcessReady', node: 1 })
+  cluster.appendBatch(1, METADATA_PARTITION, encodeQuorumControlBatch([{ type: 'KRAFT_VOTERS', voters }], 0, crc32c))
+  cluster.nowUs = 10_000_000
+  if (isStalled) cluster.clock.apply({ node: 1, resource: 'disk', isStall: true, untilUs: cluster.nowUs })
+  for (const role of ['leader', 'resigned'] as const)
+    cluster.trace(1, { type: 'QuorumRoleChanged', role, epoch: 1, leaderId: 1 })
+  expect(cluster.violations).toEqual(violations)
+})
 
 const idle: Omit<Plan, 'nodes' | 'faults'> = {
   version: 2,
