@@ -155,7 +155,7 @@ export class LoadedQueue {
 
   /**
    * The state of the transaction that a batch belongs to. A batch without one is committed. As in Kafka, a marker that the log had at
-   * its load counts before it is committed, because no snapshot says what was replicated.
+   * its last load or truncation may count before it is committed, because no snapshot says what was replicated.
    */
   transactionOf({ header }: Batch): 'open' | 'committed' | 'aborted' {
     if (!header.isTransactional || header.isControl) return 'committed'
