@@ -119,7 +119,9 @@ export async function drain(session: ActorSession, group: string, partitionsMin 
       progressUs = world.clock.monotonicUs()
     }
     if (world.clock.monotonicUs() - progressUs > STANDSTILL_MS_MAX * 1000) {
-      if (behind !== undefined && (await areAtHangingTransactions(session, behind))) return worker.leave()
+      const readsCommitted = shareGroups.get(group)?.['share.isolation.level'] === 'read_committed'
+      if (readsCommitted && behind !== undefined && (await areAtHangingTransactions(session, behind)))
+        return worker.leave()
       const shown = lags?.map(({ lag }) => lag).join(', ') ?? 'unknown'
       throw new WorkloadStuck(
         `The share group ${group} makes no progress (lags: ${shown}), although all faults are healed.`,
