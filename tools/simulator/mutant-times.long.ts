@@ -86,13 +86,14 @@ async function compareWith(commit: string): Promise<readonly Search[]> {
   const other = searcherIn(built(commit))
   const current = searcherIn(root)
   print(`${''.padEnd(width)}  ${commit.padEnd(26)}  this commit`)
+  const found: Search[] = []
   const common: { readonly earlier: Search; readonly now: Search }[] = []
   for (const name of names) {
     const earlier = await other.search(name)
-    if (earlier === null) continue
     const now = (await current.search(name))!
     print(`${name.padEnd(width)}  ${cell(earlier)}  ${cell(now)}  ${now.invariant ?? ''}`)
-    common.push({ earlier, now })
+    found.push(now)
+    if (earlier !== null) common.push({ earlier, now })
   }
   other.close()
   current.close()
@@ -103,7 +104,7 @@ async function compareWith(commit: string): Promise<readonly Search[]> {
   print(`  ${commit}: ${before.text}`)
   print(`  this commit: ${after.text}`)
   print(`  time, this commit / ${commit}: ${(after.seconds / before.seconds).toFixed(2)}`)
-  return common.map(({ now }) => now)
+  return found
 }
 
 /** Compiles a commit into a temporary folder, with the packages of this one. */
@@ -141,7 +142,8 @@ function isCaught({ invariant }: Search): boolean {
   return invariant !== undefined
 }
 
-function cell(search: Search): string {
+function cell(search: Search | null): string {
+  if (search === null) return 'no such mutant'.padEnd(26)
   const effort = `${search.seconds.toFixed(1).padStart(5)} s ${`${search.seeds}`.padStart(4)} seeds`
   return `${effort} ${isCaught(search) ? '' : 'MISSED'}`.padEnd(26)
 }
