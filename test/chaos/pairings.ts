@@ -287,7 +287,7 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
   },
   'false-alarms/loaded-marker-above-the-high-watermark': {
     patches: [
-      { file: 'sim/model/queues/loaded-queue.ts', replace: 'Math.max(highWatermark, rebuiltEnd)', by: 'highWatermark' },
+      { file: 'sim/model/queues/loaded-queue.ts', replace: 'Math.max(highWatermark, loadedEnd)', by: 'highWatermark' },
     ],
   },
   'false-alarms/damaged-replica-without-a-leader': {

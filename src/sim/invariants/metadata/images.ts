@@ -139,6 +139,6 @@ export function convergenceProblem(model: Model, { core, endOffset }: Omit<FactO
 
 /** A damaged replica stays out of service until it has a leader to copy from. */
 function awaitsRepair(model: Model, partition: CommittedPartition, id: number): boolean {
-  const isDamaged = isWithdrawn(partition, id) && model.node(id).rot.isInFilesOf(model.metadata.nameOf(partition))
+  const isDamaged = isWithdrawn(partition, id) && model.node(id).rot.isInDirectoryOf(model.metadata.nameOf(partition))
   return model.isExcused('a damaged replica without a leader', partition.leader < 0 && isDamaged)
 }

@@ -49,6 +49,8 @@ export class ReplicaState<Node extends Host> {
   highWatermark = 0
   /** The base offset of the active segment, or 0 if that is unknown. */
   activeBase = 0
+  /** The batches below this offset were in the log at its last load. */
+  loadedEnd = 0
   /** The offset at which the log was last emptied and restarted. The broker has never seen the batches below it. */
   restartOffset = 0
   /** The log was truncated or restarted, and nothing has been appended since. */
@@ -249,7 +251,7 @@ export class ReplicaState<Node extends Host> {
     for (const { header } of this.batchesFrom(endOffset)) this.epochsLost.add(header.leaderEpoch)
     for (const epoch of this.#epochsTruncated) this.epochsLost.add(epoch)
     this.startOffset = this.checkpointedStart = this.#startAtLastFlush = startOffset
-    this.flushedEnd = endOffset
+    this.flushedEnd = this.loadedEnd = endOffset
     this.activeBase = 0
     this.isSwapping = this.awaitsCut = false
     // No event reports the initial high watermark of a log without other replicas.
@@ -266,5 +268,6 @@ export class ReplicaState<Node extends Host> {
     this.#producers.rebuild(this.#batches, deletedEnd, this.wasCleaned)
     this.endOffset = endOffset
     this.exposedEnd = Math.min(this.exposedEnd, endOffset)
+    this.loadedEnd = Math.min(this.loadedEnd, endOffset)
   }
 }

@@ -44,6 +44,11 @@ export class Rot {
     return this.#flips.some((flip) => this.#isInFiles(flip, log))
   }
 
+  /** Like `isInFilesOf`, without the files that are about all logs. */
+  isInDirectoryOf(log: string): boolean {
+    return this.#flips.some((flip) => flip.directory === log && this.#isInFiles(flip, log))
+  }
+
   /** Like `isInFilesOf`, for a reader that needs the offsets `[from, to]`. A flip in a segment reaches only the batches next to it. */
   isAtOffsets(log: string, from: number, to: number): boolean {
     return this.#flips.some((flip) => {

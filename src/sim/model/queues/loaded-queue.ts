@@ -155,15 +155,15 @@ export class LoadedQueue {
 
   /**
    * The state of the transaction that a batch belongs to. A batch without one is committed. As in Kafka, a marker that the log had at
-   * its last load or truncation may count before it is committed, because no snapshot says what was replicated.
+   * its last load may count before it is committed, because no snapshot says what was replicated.
    */
   transactionOf({ header }: Batch): 'open' | 'committed' | 'aborted' {
     if (!header.isTransactional || header.isControl) return 'committed'
-    const { producers, highWatermark } = this.replica
-    const { transactions = [], rebuiltEnd = 0 } = producers.get(header.producerId) ?? {}
+    const { producers, highWatermark, loadedEnd } = this.replica
+    const transactions = producers.get(header.producerId)?.transactions ?? []
     const own = transactions.findLast(({ firstOffset }) => firstOffset <= header.baseOffset)
     if (own === undefined) return 'committed'
-    if (own.markerOffset >= Math.max(highWatermark, rebuiltEnd)) return 'open'
+    if (own.markerOffset >= Math.max(highWatermark, loadedEnd)) return 'open'
     return own.isAborted ? 'aborted' : 'committed'
   }
 

@@ -7,6 +7,7 @@ import { partitionRecord, topicIdOf, topicRecord } from '../../../../../src/prop
 import { ObservedCluster } from '../../../../../src/properties/fixtures/observed-cluster.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { CONFIG_RESOURCE } from '../../../../../src/protocol/constants.ts'
+import { encodeEndTxnMarker } from '../../../../../src/protocol/control-records.ts'
 import { errorCode } from '../../../../../src/protocol/errors.ts'
 import { encodeGroupRecord } from '../../../../../src/protocol/group-records/table.ts'
 import { encodeResponse } from '../../../../../src/protocol/headers.ts'
@@ -269,4 +270,21 @@ test('a fetch may have read with an isolation level that was set and reverted si
   }
   const calls = ['read_committed', 'read_uncommitted', 'read_committed', 'read_committed'].map(set)
   expect(calls.map((call) => loaded.hasIsolationChanged(call))).toEqual([true, true, false, false])
+})
+
+test.each([
+  ['after a load', { type: 'LogLoaded', startOffset: 0, recovered: true, truncatedBytes: 0 }, 'committed'],
+  ['not after a truncation', { type: 'LogTruncated' }, 'open'],
+] as const)('a marker above the high watermark may count %s', (_, event, state) => {
+  const scene = new Scene().store(0).load()
+  const producer = { producerId: 7, producerEpoch: 0 }
+  const records = [{ timestamp: 0, key: null, value: null }]
+  const batch = { ...producer, baseOffset: 2, baseSequence: 0, isTransactional: true, records }
+  const marker = encodeEndTxnMarker({ ...producer, type: 'COMMIT', coordinatorEpoch: 0, timestamp: 0 }, crc32c)
+  Buffer.from(marker.buffer, marker.byteOffset).writeBigInt64BE(3n)
+  for (const bytes of [encodeBatch(batch, crc32c), marker]) scene.appendBatch(1, JOBS, bytes)
+  const loaded = scene.model.queues.leaderAt(1).loaded.get(scene.model.queues.queueOf(key))!
+  scene.trace(1, { ...event, partition: JOBS, endOffset: 4 })
+  Object.assign(loaded.replica, { highWatermark: 3 })
+  expect(loaded.transactionOf(loaded.replica.batchAt(2)!)).toBe(state)
 })
