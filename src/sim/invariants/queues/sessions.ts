@@ -97,12 +97,13 @@ function fetchErrors({ node: id, call }: Answered, queue: Queue, part: FetchedPa
   const node = model.node(id)
   const { roleChangedUs, unloadedUs } = queue.loadings.of(id)
   const hasLoaded = part.loaded === undefined || unloadedUs >= call.startedUs
-  const isReplicated = queue.log?.replicationFactor !== 1 || (queue.log.partition?.leaderEpoch ?? 0) > 0
+  // Only a single replica in its first epoch is sure of its high watermark. A deleted partition does not say which epoch it had.
+  const mayLag = queue.log?.replicationFactor !== 1 || queue.log.partition?.leaderEpoch !== 0
   return [
     ...(hasLoaded ? unloadErrors(queue, id, part.loaded?.loadedUs ?? part.unloadedUs) : []),
     ...codesIf({
       NOT_LEADER_OR_FOLLOWER: roleChangedUs >= call.startedUs || !node.isServing || call.session!.end !== undefined,
-      OFFSET_NOT_AVAILABLE: hasLoaded && isReplicated,
+      OFFSET_NOT_AVAILABLE: hasLoaded && mayLag,
       KAFKA_STORAGE_ERROR:
         node.hadDiskTroubleSince(part.loaded === undefined ? part.unloadedUs : call.startedUs) ||
         node.damage.affects(queue.name) ||
