@@ -32,6 +32,7 @@ export const property = onCluster({
     brokers: fc.constantFrom(1, 1, 1, 3),
     topics: fc.constantFrom<Record<string, number>>({ a: 1 }, { a: 2, b: 1 }),
     topicSettings: fc.constantFrom({}, {}, compacted, { ...compacted, 'file.delete.delay.ms': '300' }),
+    fetchBytesMin: fc.constantFrom(1, 1, 100, 200),
     fetchMemoryBytes: fc.constantFrom(100_000, 1000, 100),
     pieceBytes: fc.constantFrom(100_000, 256),
   }),

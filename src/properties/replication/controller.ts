@@ -1,9 +1,10 @@
 /**
  * Stands in for the quorum, the controller and the transaction coordinator. It commits at once, and has no timers: commands fence
- * brokers and move partitions. The elections are those of the real controller.
+ * brokers and move partitions. The elections, and the effects of a replica's directory, are those of the real controller.
  */
 
 import { changeTowards, type PartitionGoal } from '../../broker/controller/partitions/partition-change.ts'
+import { goalOfAssignment } from '../../broker/controller/partitions/replica-directories.ts'
 import { FENCE, partitionChange, registrationChange, UNFENCE } from '../../broker/controller/records.ts'
 import { controllerRules } from '../../broker/controller/rules.ts'
 import { MetadataImage } from '../../broker/metadata/image.ts'
@@ -175,7 +176,9 @@ export class Controller implements Server {
     ensure(isValid, `the ISR [${isr}] is proposed for ${this.nameOf(partition)}, which is invalid`)
     const areEligible = proposal.newIsrWithEpochs.every(
       ({ brokerId: id, brokerEpoch }) =>
-        this.isActive(id) && [-1, this.registration(id).brokerEpoch].includes(brokerEpoch),
+        this.isActive(id) &&
+        directoryIn(partition, id) !== LOST_DIRECTORY &&
+        [-1, this.registration(id).brokerEpoch].includes(brokerEpoch),
     )
     if (!areEligible) {
       context.reach('refused ISR change')
@@ -196,7 +199,8 @@ export class Controller implements Server {
       for (const { topicId, partitions } of topics)
         for (const { partitionIndex } of partitions) {
           const partition = this.image.topicById(topicId)?.partitions[partitionIndex]
-          if (partition !== undefined) this.change(partition, { directories: new Map([[brokerId, id]]) })
+          const goal = partition && goalOfAssignment(partition, this.registration(brokerId), id)
+          if (partition !== undefined && goal !== undefined) this.change(partition, goal)
         }
     }
     return { errorCode: errorCode.NONE, directories: [] }

@@ -206,6 +206,19 @@ export function repair(weight: number, meanwhile: readonly Action[]): Command<Cl
   })
 }
 
+/** A broker is killed at some point of a repair. The other brokers may be fenced meanwhile, so that the partition has no leader. */
+export function interruptedRepair(weight: number): Command<Cluster> {
+  return episode(weight, function* ({ controller, ids }, step) {
+    const { leader } = step.pick(controller.partitions)
+    if (leader < 0) return
+    const fenced = step.oneIn(3) ? without(ids, [leader]) : []
+    yield* [produce, produce, damageBatch(leader), consumeBacklog(leader), pause(step.integer(1, 5 * FETCH_WAIT_MS))]
+    for (const id of fenced) yield fenceBroker(id)
+    yield* [endProcessOf(leader, ['process']), startProcess, unfenceBroker(leader), pause(2 * FETCH_WAIT_MS)]
+    for (const id of fenced) yield unfenceBroker(id)
+  })
+}
+
 /** A request is certain to wait for the disk, while some of these actions change the log or the leadership under it. */
 export function slowDisk(weight: number, meanwhile: readonly Action[]): Command<Cluster> {
   return episode(weight, function* ({ controller }, step) {

@@ -129,11 +129,13 @@ export const damageResponse: Action = ({ network, stage }, step) => {
 
 export const endProcess: Action = (cluster, step) => endProcessOf(pickBroker(cluster, step))(cluster, step)
 
-export function endProcessOf(id: number): Action {
+const ENDS = ['stop', 'process', 'power', 'disk'] as const
+
+export function endProcessOf(id: number, ends: readonly (typeof ENDS)[number][] = ENDS): Action {
   return (cluster, step) => {
     const { machines, model } = cluster.stage
     const broker = lookUp(cluster.brokers, id)
-    const how = step.pick(['stop', 'process', 'power', 'disk'])
+    const how = step.pick(ends)
     if (broker.state === 'ended' || !model.lossWindows.allows([id], how === 'stop' ? 'process' : how)) return
     if (how === 'stop') {
       if (broker.state !== 'serving') return

@@ -18,6 +18,8 @@ export interface Setup {
   readonly hasApacheController: boolean
   readonly segmentBytes: number
   readonly fetchBytes: number
+  /** How much a follower's fetch waits for. Default: 1. */
+  readonly fetchBytesMin?: number
   readonly sessionSlots: number
   /** How many partitions a broker updates, loads or checks at once. */
   readonly slice: number
@@ -93,6 +95,7 @@ export function settingsOf(setup: Setup): Record<string, string> {
     'replica.lag.time.max.ms': LAG_MS,
     'replica.socket.timeout.ms': TIMEOUT_MS,
     'replica.fetch.max.bytes': setup.fetchBytes,
+    ...(setup.fetchBytesMin !== undefined && { 'replica.fetch.min.bytes': setup.fetchBytesMin }),
     'replica.selector.class': RACK_AWARE_SELECTOR,
     'replica.high.watermark.checkpoint.interval.ms': setup.upkeepMs,
     'log.flush.offset.checkpoint.interval.ms': 3 * setup.upkeepMs,

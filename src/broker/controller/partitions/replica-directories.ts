@@ -11,6 +11,7 @@ import type {
   AssignReplicasToDirsResponse,
 } from '../../../protocol/messages/73-assign-replicas-to-dirs.ts'
 import { FULL_DIRECTORY, LOST_DIRECTORY, type Uuid } from '../../../protocol/uuid.ts'
+import type { BrokerImage } from '../../metadata/broker-image.ts'
 import type { PartitionImage } from '../../metadata/partition-image.ts'
 import { staleEpoch } from '../brokers.ts'
 import type { Controller } from '../controller.ts'
@@ -40,20 +41,30 @@ export function assignDirectories(
       })),
     }))
     const goalOf = (partition: PartitionImage): PartitionGoal | undefined => {
-      const { topicId, index, replicas, isr } = partition
-      const directory = wanted.get(`${topicId}/${index}`)
+      const directory = wanted.get(`${partition.topicId}/${partition.index}`)
       // The broker may register again between two slices.
       const broker = controller.state.broker(brokerId)
-      if (directory === undefined || broker?.brokerEpoch !== brokerEpoch || !replicas.includes(brokerId))
-        return undefined
-      // The report of a full disk may be older than that of the damage.
-      if (directory === FULL_DIRECTORY && liesIn(partition, brokerId, [LOST_DIRECTORY])) return undefined
-      const inSync = isOnlineDirectory(directory, broker) ? isr : isr.filter((id) => id !== brokerId)
-      const unsafeReplicas = directory === LOST_DIRECTORY ? [brokerId] : []
-      return { directories: new Map([[brokerId, directory]]), isr: inSync, unsafeReplicas }
+      if (directory === undefined || broker?.brokerEpoch !== brokerEpoch) return undefined
+      return goalOfAssignment(partition, broker, directory)
     }
     pursue(controller, goalOf, (problem) => done(problem ?? answers))
   })
+}
+
+/** What follows if a broker assigns its replica to this directory. Undefined if the assignment is ignored. */
+export function goalOfAssignment(
+  partition: PartitionImage,
+  broker: BrokerImage,
+  directory: Uuid,
+): PartitionGoal | undefined {
+  const { replicas, isr } = partition
+  const { brokerId } = broker
+  if (!replicas.includes(brokerId)) return undefined
+  // The report of a full disk may be older than that of the damage.
+  if (directory === FULL_DIRECTORY && liesIn(partition, brokerId, [LOST_DIRECTORY])) return undefined
+  const inSync = isOnlineDirectory(directory, broker) ? isr : isr.filter((id) => id !== brokerId)
+  const unsafeReplicas = directory === LOST_DIRECTORY ? [brokerId] : []
+  return { directories: new Map([[brokerId, directory]]), isr: inSync, unsafeReplicas }
 }
 
 function codeOf({ state }: Controller, brokerId: number, topicId: Uuid, index: number): number {
