@@ -102,7 +102,10 @@ export class SaslGate {
     if (!this.#services.authenticator.rules.hasExpired(nowUs, this.#expiresAtUs))
       return dispatch(this.#services, this.#origin, request)
     const { complaints, session } = this.#origin
-    this.#services.authenticator.counts.expiredConnections++
+    const { authenticator, observer } = this.#services
+    const { clientId, correlationId } = request.header
+    authenticator.counts.expiredConnections++
+    if (observer.watching) observer.tell({ type: 'SessionExpired', clientId, correlationId })
     complaints.info(`connection of ${quoted(session.principal)} closed: its session expired without re-authentication`)
     this.#close()
   }

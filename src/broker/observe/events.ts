@@ -216,6 +216,8 @@ export type BrokerEvent =
   | ({ readonly type: 'RequestStarted' } & ToldRequest)
   /** `response` is the frame that is sent, if any. It is valid only until the listener returns. */
   | ({ readonly type: 'RequestAnswered'; readonly response?: readonly Part[] | undefined } & ToldRequest)
+  /** This request is not served, and its connection is closed, because the SASL session has expired. */
+  | { readonly type: 'SessionExpired'; readonly clientId: string | null; readonly correlationId: number }
   /** A write failed because the disk is full. Records from clients are refused from now on. */
   | { readonly type: 'DiskFilled' }
   /** The disk has space again, and records are accepted. */

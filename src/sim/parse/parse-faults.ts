@@ -120,6 +120,7 @@ const events: Readonly<Record<BrokerEvent['type'], true>> = {
   StateEntered: true,
   RequestStarted: true,
   RequestAnswered: true,
+  SessionExpired: true,
   DiskFilled: true,
   DiskHasRoom: true,
   ProblemLogged: true,

@@ -106,6 +106,7 @@ export const eventWords: Readonly<Record<BrokerEvent['type'], string>> = {
   StateEntered: 'a named state was entered',
   RequestStarted: 'a request was started',
   RequestAnswered: 'a response was sent',
+  SessionExpired: 'a SASL session expired',
   DiskFilled: 'the disk is full',
   ProblemLogged: 'the broker logs a problem',
   DiskHasRoom: 'the disk has free space again',

@@ -1,4 +1,4 @@
-/** Describes the logins of clients. */
+/** Describes the logins of clients, and the ends of their sessions. */
 
 import type { Narration } from './narration.ts'
 
@@ -10,5 +10,9 @@ export const securityLines: Narration = {
     const lifetime = isAccepted && sessionMs !== undefined ? `; a session lasts at most ${sessionMs} ms` : ''
     const what = `${isAccepted ? 'accepts' : 'rejects'} the ${mechanism} login of ${client} as ${user}${renewal}${lifetime}`
     return { what, kind: 'decision', client }
+  },
+  SessionExpired: ({ clientId }) => {
+    const client = clientId ?? 'a client'
+    return { what: `closes a connection of ${client}, because its session has expired`, kind: 'decision', client }
   },
 }

@@ -29,3 +29,11 @@ export const onlySessionsAreServed = guarantee('S40 only sessions are served', {
     return { about: 'expired', message: `${what}, which was sent ${lateMs} ms after its session had expired` }
   },
 })
+
+export const sessionsLast = guarantee('S40 sessions last', {
+  statement: 'A node ends a session only after its lifetime.',
+  source: 'KIP-368',
+  SessionEnded: (_, { node, request, mayBeDue }, model) =>
+    mayBeDue ||
+    `${model.node(node).name} refused the ${request.api.name} request of ${request.clientId} before its session had expired`,
+})

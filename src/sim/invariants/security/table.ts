@@ -1,6 +1,6 @@
 /** The invariants of this folder. Each export watches every cluster. */
 
-export { loginsAreVerified, onlySessionsAreServed } from './authentication.ts'
+export { loginsAreVerified, onlySessionsAreServed, sessionsLast } from './authentication.ts'
 export { aclsAreEnforced } from './authorization.ts'
 export { metricsFollowSubscriptions } from './client-metrics.ts'
 export { describedSecurity } from './descriptions.ts'

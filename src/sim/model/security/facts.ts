@@ -1,6 +1,7 @@
 /** The facts about the sessions and tenants of a secured cluster. */
 
 import type { AtNode, OnWire } from '../../facts/facts.ts'
+import type { SeenRequest } from '../../facts/wire-tap.ts'
 import type { SecurityState } from './security-state.ts'
 
 export interface Session {
@@ -21,6 +22,8 @@ export type SecurityFact =
       /** The session that is being renewed, if any. */
       readonly previous: Session | undefined
     })
+  /** A node has refused a request because its session has expired. `mayBeDue` says whether the node's clock can show that. */
+  | (AtNode & { readonly type: 'SessionEnded'; readonly request: SeenRequest; readonly mayBeDue: boolean })
   /** A node of a secured cluster has responded to a request that is not part of an authentication. */
   | (OnWire & {
       readonly type: 'Served'

@@ -7,7 +7,7 @@ import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { Decoded } from '../../../protocol/schema.ts'
 import { decodeUtf8 } from '../../../protocol/utf8.ts'
-import type { OnWire } from '../../facts/facts.ts'
+import type { OnWire, TraceOf } from '../../facts/facts.ts'
 import { isTenant } from '../../facts/tenants.ts'
 import type { SeenRequest, SeenResponse } from '../../facts/wire-tap.ts'
 import type { UndisturbedClock } from '../clock.ts'
@@ -53,7 +53,7 @@ export class Sessions {
     this.#bus = bus
     this.#clock = clock
     this.#delays = new ConnectionDelays(model, clock)
-    bus.addPart({ Tick: () => this.#delays.applyTick() })
+    bus.addPart({ Tick: () => this.#delays.applyTick(), SessionExpired: (fact) => this.#applyExpiry(fact) })
   }
 
   applyRequest(request: SeenRequest): void {
@@ -100,6 +100,17 @@ export class Sessions {
       const { throttleTimeMs = 0 } = body as { readonly throttleTimeMs?: number }
       if (session !== undefined && (isFromClient || throttleTimeMs > 0)) this.#noteMuting(request, session, states)
     }
+  }
+
+  /** The event does not name the connection, so any one on which such a request waits will do. */
+  #applyExpiry({ node, clientId, correlationId }: TraceOf<'SessionExpired'>): void {
+    const candidates = [...this.#connections.values()].flatMap(({ waiting, mayHaveExpired }) =>
+      waiting
+        .filter((one) => one.server === node && one.clientId === clientId && one.correlationId === correlationId)
+        .map((request) => ({ request, mayBeDue: mayHaveExpired?.() === true })),
+    )
+    const candidate = candidates.find(({ mayBeDue }) => mayBeDue) ?? candidates.at(-1)
+    if (candidate !== undefined) this.#bus.emit({ type: 'SessionEnded', node, ...candidate })
   }
 
   #continueLogin(connection: Connection, at: OnWire, response: Decoded<typeof apis.saslAuthenticate.response>): void {

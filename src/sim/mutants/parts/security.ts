@@ -122,6 +122,17 @@ export const sessionNeverExpires: Mutant = {
   replace: () => ({ authentication: { hasExpired: () => false } }),
 }
 
+/** The broker ends a session a second before the end that it has announced. */
+export const sessionExpiresEarly: Mutant = {
+  name: 'kip-368-session-expires-early',
+  story: 'A client plans to re-authenticate in time, but loses its connection and the requests on it just before.',
+  source: 'KIP-368',
+  fault: 'no fault',
+  topology: secured(1),
+  invariants: ['S40 sessions last'],
+  replace: () => ({ authentication: { hasExpired: (nowUs, expiresAtUs) => nowUs >= expiresAtUs - 1_000_000 } }),
+}
+
 /** Re-authentication does not compare the new principal with that of the session. */
 export const renewedByAnotherUser: Mutant = {
   name: 'kip-368-renewed-by-another-user',

@@ -181,6 +181,18 @@ describe('a session', () => {
     expect(await connection.ask(apis.metadata, metadata)).toBe('closed')
   })
 
+  it('serves requests at once until the end of its lifetime, also after a renewal', async () => {
+    const connection = new RawConnection(cluster)
+    for (const waitMs of [4900, 0, 4900]) {
+      await connection.authenticate(ALICE, 'PLAIN')
+      await cluster.pass(waitMs)
+      const sentMs = nowMs()
+      expect(await connection.ask(apis.metadata, metadata)).toMatchObject(served)
+      expect(nowMs() - sentMs).toBeLessThan(50)
+      if (waitMs === 0) await cluster.pass(1000)
+    }
+  })
+
   it('can be renewed even after its lifetime, but only once a second', async () => {
     const connection = new RawConnection(cluster)
     await connection.authenticate(ALICE, 'PLAIN')
