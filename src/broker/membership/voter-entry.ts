@@ -56,7 +56,7 @@ export class VoterEntry implements QuorumListener {
     this.#resume()
   }
 
-  committed(): void {
+  advanced(): void {
     const { world, place, directory, quorum } = this.#options
     const { voterSet, leader } = quorum
     if (voterSet === this.#checked || !this.#mayRequest) return
@@ -106,7 +106,7 @@ export class VoterEntry implements QuorumListener {
   #resume(): void {
     this.#pause = undefined
     this.#mayRequest = true
-    this.committed()
+    this.advanced()
   }
 
   #warnIfAlone({ voters }: VoterSet): void {

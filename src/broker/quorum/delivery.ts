@@ -81,6 +81,7 @@ export class Delivery {
         this.#end = id.endOffset
         for (const receiver of receivers) receiver.complete(timestamp)
         if (observer.watching) observer.tell({ type: 'SnapshotLoaded', ...id })
+        for (const listener of listeners) listener.advanced?.()
         onDelivered()
       },
     }
@@ -143,7 +144,10 @@ export class Delivery {
     const { listeners, observer, onDelivered } = this.#options
     // Trace first, because a listener may respond to a waiting request and then stop the node.
     if (observer.watching) observer.tell({ type: 'MetadataCommitted', endOffset: committed.endOffset })
-    for (const listener of listeners) listener.committed?.(committed)
+    for (const listener of listeners) {
+      listener.committed?.(committed)
+      listener.advanced?.()
+    }
     onDelivered()
   }
 

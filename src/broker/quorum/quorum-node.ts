@@ -59,7 +59,7 @@ export class QuorumNode implements Quorum {
     this.#admission = new Admission(options, this.#voters)
     this.#announcements = new Announcements(options, this)
     this.listen(this.#announcements)
-    this.listen({ committed: () => this.#admission.committed(this.highWatermark) })
+    this.listen({ advanced: () => this.#admission.committed(this.highWatermark) })
   }
 
   get leader(): QuorumLeader {
@@ -154,11 +154,7 @@ export class QuorumNode implements Quorum {
 
   /** Calls `done` once this node has received at least all records that were committed when the leader's epoch began. */
   whenCaughtUp(done: () => void): void {
-    this.#leadership.whenCaughtUp(() => {
-      // It may have caught up from a snapshot alone.
-      this.#admission.committed(this.highWatermark)
-      this.#admission.caughtUp(done)
-    })
+    this.#leadership.whenCaughtUp(() => this.#admission.caughtUp(done))
     this.#runner?.checkCaughtUp()
   }
 

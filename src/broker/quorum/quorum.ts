@@ -48,6 +48,8 @@ export interface QuorumListener {
   committed?(committed: CommittedBatch): void
   /** A snapshot is being loaded and will replace everything delivered so far. Never called on a leader. */
   snapshotBegun?(id: SnapshotId): SnapshotReceiver
+  /** The committed records have grown, by a batch or by a snapshot. */
+  advanced?(): void
   /** This node became leader and has received all records of earlier epochs. */
   elected?(epoch: number): void
   /** This node lost its leadership. Called only after `elected` for the same epoch. */

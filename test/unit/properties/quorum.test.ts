@@ -43,3 +43,9 @@ it('snapshot-files catches a snapshot that gets its name before it is synced', a
   await trial.runRound()
   expect(String(trial.failure?.error)).toContain('cannot be used')
 })
+
+it('a moved voter updates its entry again if a snapshot has replaced its own uncommitted update', async () => {
+  const trial = new Trial(voterChanges, { seed: 176_786_168, shrinks: false })
+  await trial.runRound()
+  expect(trial.failure).toBeUndefined()
+})

@@ -137,6 +137,15 @@ describe('a snapshot that a follower fetches', () => {
     expect([follower.tries, follower.files, follower.quorum.logEndOffset]).toEqual([1, [name], 40])
   })
 
+  it('tells the listeners that the committed records have grown, although no batch follows', async () => {
+    const follower = new Follower([whole])
+    await follower.start()
+    const ends: number[] = []
+    follower.quorum.listen({ advanced: () => ends.push(follower.quorum.highWatermark) })
+    await follower.runUntil(() => follower.loaded.length === 1)
+    expect(ends).toEqual([40])
+  })
+
   it.each([
     ['in its middle', () => flipped(Math.floor(whole.length / 2))],
     ['in its first batch', () => flipped(30)],
