@@ -27,6 +27,7 @@ import {
 
 type Needs = Pick<Cluster, 'settings' | 'topicNames' | 'catalogs' | 'node' | 'nodes' | 'damageTo' | 'isExcused'> & {
   readonly transactionCoordinators: TransactionCoordinators
+  readonly lateRequests: { usesOldProtocol(producer: ProducerIdentity): boolean }
 }
 
 export type SentMarker = FactOf<'WriteTxnMarkersRequest'>['body']['markers'][number]
@@ -47,6 +48,8 @@ export class Transactions {
   readonly #withLostStates = new Set<string>()
   /** The producers of which the only replica of a partition has lost a committed batch, until their next marker there. */
   readonly #withLostBatches = new Set<string>()
+  /** The partitions and producers of which an unverified batch has an epoch that was never given out. It fences the real producer there. */
+  readonly #withForgedEpochs = new Set<string>()
   /** The other markers that clients have sent, by producer id and coordinator epoch. */
   readonly #repeated = new Set<string>()
 
@@ -116,9 +119,10 @@ export class Transactions {
     return this.#withLostStates.has(transactionalId) || this.#model.damageTo((name) => name === partition) !== undefined
   }
 
-  /** The same for what a partition has of a producer. That may be lost or damaged too, or be deleted with its topic. */
+  /** The same for what a partition has of a producer. That may be lost, damaged or forged too, or be deleted with its topic. */
   mayContradict(transactionalId: string, partition: string, producerId: number): boolean {
     if (this.hasLostState(transactionalId) || this.#withLostBatches.has(`${partition}/${producerId}`)) return true
+    if (this.#withForgedEpochs.has(`${partition}/${producerId}`)) return true
     if (this.#model.damageTo((name) => name === partition) !== undefined) return true
     const topic = partition.slice(0, partition.lastIndexOf('-'))
     const { catalogs } = this.#model
@@ -196,6 +200,9 @@ export class Transactions {
     const isUnverified =
       isStray && (open?.isUnverified === true || this.#mayBeUnverified(replica, transactionalId, latest))
     const { state } = this.#committed.get(transactionalId) ?? {}
+    const isForged = state?.producerId === header.producerId && header.producerEpoch > state.producerEpoch
+    if (isForged && isUnverified && this.#model.lateRequests.usesOldProtocol(header))
+      this.#withForgedEpochs.add(`${log.name}/${header.producerId}`)
     this.#placements.set(placeOf(log, header), { transactionalId, state, transaction, marker, open, isUnverified })
   }
 

@@ -103,6 +103,19 @@ describe('atomicity', () => {
     }
   })
 
+  test.each([
+    ['an unverified batch of the old protocol has forged a higher epoch there', 'false', 9, 11, true],
+    ['not if it has the epoch of the producer', 'false', 0, 11, false],
+    ['not if it should have been verified', 'true', 9, 11, false],
+    ['not in the new protocol', 'false', 9, 12, false],
+  ])('a partition needs no marker if %s', (_, isVerifying, epoch, version, isExcused) => {
+    const settings = { 'transaction.partition.verification.enable': isVerifying }
+    const scene = new TransactionScene(name, { settings }).opened().produce('forged', epoch, version).append()
+    expect(scene.store('PrepareCommit').store('CompleteCommit').violation).toEqual(
+      isExcused ? undefined : expect.stringContaining('orders-0 has not committed its marker'),
+    )
+  })
+
   test('a deleted topic needs no marker', () => {
     const scene = opened().store('PrepareCommit')
     scene.cluster.commitMetadata({
