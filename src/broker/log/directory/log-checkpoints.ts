@@ -55,7 +55,7 @@ export class LogCheckpoints {
 
   /** Whether the files must be written once the logs are loaded. */
   get isIncomplete(): boolean {
-    return !this.#hasRecoveryPoints
+    return !this.#hasRecoveryPoints || this.startOffsets.wasCorrupt
   }
 
   /** Changes nothing. @throws {DiskError} */
@@ -107,7 +107,7 @@ export class LogCheckpoints {
   }
 
   /** What the checkpoints say about a log that is not loaded yet. */
-  of(directory: string): Pick<LoadOptions, 'recoveryPoint' | 'startOffset' | 'cleanedTo' | 'notes'> {
+  of(directory: string): Pick<LoadOptions, 'recoveryPoint' | 'startOffset' | 'isStartLost' | 'cleanedTo' | 'notes'> {
     const entriesIn = (checkpoint: OffsetCheckpoint): Entries | undefined =>
       this.#unloaded.get(directory)?.get(checkpoint)
     const points = entriesIn(this.#recoveryPoints)
@@ -116,6 +116,8 @@ export class LogCheckpoints {
       recoveryPoint: points?.get(directory) ?? (this.#hasRecoveryPoints ? 0 : undefined),
       startOffset:
         entriesIn(this.startOffsets)?.get(directory) ?? (this.#hasStartOffsets ? 0 : (notes?.startOffset ?? 0)),
+      // The start offsets are written before any notes.
+      isStartLost: this.startOffsets.wasCorrupt || (!this.#hasStartOffsets && notes !== undefined),
       cleanedTo: entriesIn(this.#cleanedOffsets)?.get(directory) ?? 0,
       notes,
     }

@@ -30,6 +30,7 @@ export class OffsetCheckpoint {
   /** Undefined if the file must be written again in any case. */
   #written: string | undefined = ''
   #wasVerified = false
+  #wasCorrupt = false
   #persistedOffsets: ReadonlyMap<string, number> = new Map()
 
   /** `current` gives the offsets by partition directory at the time of a write. */
@@ -45,6 +46,11 @@ export class OffsetCheckpoint {
     return this.#wasVerified
   }
 
+  /** Whether the file that was read had contents, but no valid ones. */
+  get wasCorrupt(): boolean {
+    return this.#wasCorrupt
+  }
+
   /** Reads the stored offsets. Returns undefined if the checkpoint is missing or damaged. */
   async read(): Promise<Map<string, number> | undefined> {
     const bytes = await readWhole(this.#world, this.#name)
@@ -57,7 +63,8 @@ export class OffsetCheckpoint {
     this.#written = offsets !== undefined && (this.#wasVerified || offsets.size === 0) ? contentOf(offsets) : undefined
     if (offsets !== undefined && (checksum === undefined || this.#wasVerified)) return offsets
     // Kafka creates its checkpoints as empty files.
-    if (bytes.length > 0)
+    this.#wasCorrupt = bytes.length > 0
+    if (this.#wasCorrupt)
       this.#observer.warn(`${this.#name} is corrupt, so its offsets are derived from the logs`, { cause: 'corruption' })
     return undefined
   }

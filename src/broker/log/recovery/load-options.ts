@@ -9,6 +9,8 @@ export interface LoadOptions
   readonly recoveryPoint: number | undefined
   /** The checkpointed start offset, or 0. */
   readonly startOffset: number
+  /** Whether the checkpoint of the start offsets is damaged or lost, so that the log may have started later. */
+  readonly isStartLost?: boolean
   /** The checkpointed offset up to which the log is compacted, or 0. */
   readonly cleanedTo: number
   /** Whether the last shutdown was clean. */

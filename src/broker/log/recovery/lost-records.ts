@@ -28,15 +28,23 @@ export class LostRecords {
    * A log from another broker has at least a recovery point or a leader epoch at its first offset.
    */
   isBeginningUnflushed(firstEpochStart = 0): boolean {
+    return !this.#options.isStartLost && this.#beginsUnexplained(firstEpochStart)
+  }
+
+  #beginsUnexplained(firstEpochStart: number): boolean {
     const { isClean, startOffset } = this.#options
     return !isClean && (this.#files.bases[0] ?? 0) > Math.max(startOffset, this.flushedEnd, firstEpochStart)
   }
 
-  /** A leader that began at a later offset would make its followers delete the records before that. A single replica only logs the loss. */
+  /**
+   * A leader that began at a later offset would make its followers delete the records before that. A single replica only logs the loss.
+   * Without the start offset, deleted segments look like lost ones, so the later ones stay and the beginning counts as a loss.
+   */
   atBeginning(firstEpochStart = Infinity): Damage | undefined {
     const { startOffset, notes, isClean, isReplicated, observer, directory } = this.#options
     const [firstBase = 0] = this.#files.bases
-    if (firstBase <= startOffset || firstBase > this.flushedEnd || notes === undefined) return undefined
+    const wasFlushed = firstBase <= this.flushedEnd && notes !== undefined
+    if (firstBase <= startOffset || !(wasFlushed || this.#beginsUnexplained(0))) return undefined
     // A log that restarts at a later offset drops its epochs before its start offset is checkpointed.
     if (!isClean && (firstEpochStart >= firstBase || this.#files.isEmpty(firstBase))) return undefined
     if (isReplicated === true) return unknownBatches(0, 0, startOffset, firstBase)

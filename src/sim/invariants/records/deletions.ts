@@ -1,3 +1,4 @@
+import { START_OFFSETS } from '../../../broker/log/directory/file-names.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { restoredStart } from '../../facts/log-files.ts'
 import type { Replica } from '../../model/nodes/node.ts'
@@ -31,6 +32,7 @@ export const retention = guarantee('S1 retention deletes what it may', {
     const { name, startOffset: before, node } = replica
     const segment = deleted.get(replica) ?? -1
     if (offset <= segment) {
+      if (isExcused('files with a flipped bit', node.rot.isNewIn(START_OFFSETS))) return
       const message = `${name} was loaded with log start offset ${offset}, although segment ${segment} was removed`
       return { message, offset }
     }

@@ -32,7 +32,7 @@ const EPOCH_MAX = 5
 type Stop = 'a clean stop' | 'a kill'
 type Files = ReadonlyMap<string, Uint8Array>
 
-async function start(machine: SimulatedMachine, policy: string, lines: string[] = []) {
+async function start(machine: SimulatedMachine, policy: string, lines: string[] = [], isReplicated = true) {
   const { world } = machine
   const config = configOf({ 'segment.bytes': '450', 'index.interval.bytes': '100', 'cleanup.policy': policy })
   const observer = new Observer(world.trace, (level, line) => level !== 'info' && lines.push(line))
@@ -40,8 +40,7 @@ async function start(machine: SimulatedMachine, policy: string, lines: string[] 
   let log: PartitionLog | undefined
   await directory.start(async () => {
     const { present } = await findLogs(directory, new Map([[DIRECTORY, topicId]]))
-    if (present.has(DIRECTORY))
-      log = await directory.load(DIRECTORY, config, { epochMax: EPOCH_MAX, isReplicated: true })
+    if (present.has(DIRECTORY)) log = await directory.load(DIRECTORY, config, { epochMax: EPOCH_MAX, isReplicated })
   })
   return { directory, log: log ?? directory.create(DIRECTORY, topicId, config) }
 }
@@ -458,6 +457,31 @@ describe('after a kill, an unflushed batch', () => {
     expect(strays.toSorted()).toEqual(
       [files.get(path!)!.subarray(size), ...later.map((each) => files.get(each)!)].map(hex).toSorted(),
     )
+  })
+})
+
+describe('a damaged checkpoint of the start offsets, after a deletion and a kill', () => {
+  async function restarted(isReplicated: boolean) {
+    const { files, paths, expected } = await written('a kill')
+    const [first, second] = paths.filter((path) => path.endsWith('.log'))
+    const base = Number(/(\d+)\.log$/.exec(second!)![1])
+    const left = new Map([...files].filter(([path]) => !path.startsWith(first!.slice(0, -'log'.length))))
+    const machine = machineWith(changed(left, 'log-start-offset-checkpoint', flipped(6, 1)))
+    const { log } = await machine.run(start(machine, 'delete', [], isReplicated))
+    return { machine, log, base, later: expected.batches.slice(base - expected.startOffset) }
+  }
+
+  it('costs a single replica no record', async () => {
+    const { machine, log, base, later } = await restarted(false)
+    expect(await contentsOf(machine, log)).toMatchObject({ startOffset: base, batches: later })
+  })
+
+  it('makes one of several replicas keep its records and ask for the beginning, also after another kill', async () => {
+    const first = await restarted(true)
+    for (const { machine, log } of [first, await loaded(filesOf(first.machine))]) {
+      const { batches } = await contentsOf(machine, log)
+      expect([log.damage.from, batches.slice(first.base)]).toEqual([0, first.later])
+    }
   })
 })
 
