@@ -294,7 +294,13 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
     ],
   },
   'false-alarms/damaged-replica-without-a-leader': {
-    patches: [{ file: 'sim/invariants/metadata/images.ts', replace: 'partition.leader < 0 && isDamaged', by: 'false' }],
+    patches: [
+      {
+        file: 'sim/invariants/metadata/images.ts',
+        replace: 'partition.leader < 0 && isDamaged && hasRival',
+        by: 'false',
+      },
+    ],
   },
   'false-alarms/unadded-write-without-verification': {
     patches: [

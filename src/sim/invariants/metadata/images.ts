@@ -137,8 +137,9 @@ export function convergenceProblem(model: Model, { core, endOffset }: Omit<FactO
   return unknown === undefined ? undefined : `controller ${unknown} is not registered`
 }
 
-/** A damaged replica stays out of service until it has a leader to copy from. */
+/** A damaged replica stays out of service while it waits for another one to lead. */
 function awaitsRepair(model: Model, partition: CommittedPartition, id: number): boolean {
   const isDamaged = isWithdrawn(partition, id) && model.node(id).rot.isInDirectoryOf(model.metadata.nameOf(partition))
-  return model.isExcused('a damaged replica without a leader', partition.leader < 0 && isDamaged)
+  const hasRival = [...partition.isr, ...partition.elr].some((other) => other !== id)
+  return model.isExcused('a damaged replica without a leader', partition.leader < 0 && isDamaged && hasRival)
 }

@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest'
+import { CLEAN_SHUTDOWN_MARKER } from '../../../../src/broker/log/directory/file-names.ts'
 import { BrokerCluster } from '../../../../src/properties/fixtures/broker-cluster.ts'
 import { batchOf, file, hex, logFile } from '../../../../src/properties/fixtures/log-fixture.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
+import { LOST_DIRECTORY } from '../../../../src/protocol/uuid.ts'
 import { everyNth } from '../../../support/amount.ts'
 
 const RECORDS = 9
@@ -129,6 +131,19 @@ it('a replica that is killed during its repair cannot lead before it has caught 
   expect([...isr, ...eligibleLeaderReplicas]).not.toContain(victim)
   await cluster.restart(victim)
   await expectRepair()
+})
+
+it('a withdrawn replica without a leader returns to service once no other replica is eligible', async () => {
+  const { cluster, victim, others, diskOf, remove, stopAll, stateAt } = await withRecords()
+  const isWithdrawn = () => stateAt(victim).directories.includes(LOST_DIRECTORY)
+  await stopAll()
+  diskOf(victim).rot(logFile(6), 3 * BATCH_BYTES - 5, 2)
+  remove(CLEAN_SHUTDOWN_MARKER, others[1])
+  await cluster.restart(victim, others[0])
+  await cluster.pass(3000)
+  expect([stateAt(victim).leader, isWithdrawn()]).toEqual([-1, true])
+  await cluster.restart(others[1])
+  await cluster.until('it is in service, and one leads', () => !isWithdrawn() && stateAt(victim).leader >= 0)
 })
 
 describe('replicas that are damaged at different offsets', () => {
