@@ -70,6 +70,7 @@ export class Brokers {
   delayedRequests = 0
   readonly #clock: Clock
   readonly #note: (text: string) => void
+  #isShutDown = false
 
   constructor(clock: Clock, note: (text: string) => void) {
     this.#clock = clock
@@ -83,6 +84,11 @@ export class Brokers {
   stop(node: number): void {
     this.down = node
     for (const line of this.lines) if (line.node === node) this.#close(line, 'RESET')
+  }
+
+  /** Drops the work in progress, so that no timer of theirs leads to another. */
+  shutDown(): void {
+    this.#isShutDown = true
   }
 
   connect(address: Address, owner: ConnectionOwner): Connection {
@@ -156,6 +162,6 @@ export class Brokers {
   }
 
   #after(ms: number, fire: () => void): void {
-    this.#clock.setTimer(ms * 1000, fire)
+    if (!this.#isShutDown) this.#clock.setTimer(ms * 1000, () => this.#isShutDown || fire())
   }
 }

@@ -162,6 +162,7 @@ export class Cluster {
     this.client.close()
     await this.pass(0)
     this.#isTicking = false
+    this.brokers.shutDown()
     const endMs = this.nowMs + DELAY_MS_MAX
     ensure((await this.#loop.runUntil(() => this.nowMs > endMs, host)) === 'idle', 'the closed client still has timers')
     ensure(this.brokers.lines.size === 0, 'the closed client still has connections')

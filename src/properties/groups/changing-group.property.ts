@@ -88,7 +88,11 @@ export const property = stateful({
   },
   ending: 'the members poll until they own all partitions',
   async finish(system) {
-    for (let left = 200; left > 0 && ownedIn(system).length < PARTITIONS.length; left--) await poll(system, 1)
+    for (let left = 200; left > 0 && ownedIn(system).length < PARTITIONS.length; left--) {
+      await poll(system, 1)
+      // A poll fails at once until the session of a crashed member with the same instance id has expired.
+      await system.cluster.pass(100)
+    }
     ensureSameItems('the assigned partitions', ownedIn(system), PARTITIONS)
   },
 })

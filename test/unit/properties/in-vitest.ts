@@ -35,3 +35,12 @@ export function testProperty(property: Property, mutants: readonly string[] = []
       })
   })
 }
+
+/** A round that has failed once. It draws the same cases only as long as the property's commands stay the same. */
+export function testRound(name: string, property: Property, seed: number): void {
+  it(name, async () => {
+    const trial = new Trial(property, { seed, shrinks: false })
+    await trial.runRound()
+    expect(failureOf(trial)).toBeUndefined()
+  })
+}

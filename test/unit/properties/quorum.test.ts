@@ -8,7 +8,7 @@ import { property as voterAdmission } from '../../../src/properties/quorum/voter
 import { property as voterChanges } from '../../../src/properties/quorum/voter-changes.property.ts'
 import { property as voterContacts } from '../../../src/properties/quorum/voter-contacts.property.ts'
 import type { Mutant } from '../../../src/sim/mutants/mutant.ts'
-import { testProperty } from './in-vitest.ts'
+import { testProperty, testRound } from './in-vitest.ts'
 
 testProperty(raftSteps, [
   'kafka-12619-committed-before-its-own-epoch',
@@ -44,8 +44,4 @@ it('snapshot-files catches a snapshot that gets its name before it is synced', a
   expect(String(trial.failure?.error)).toContain('cannot be used')
 })
 
-it('a moved voter updates its entry again if a snapshot has replaced its own uncommitted update', async () => {
-  const trial = new Trial(voterChanges, { seed: 176_786_168, shrinks: false })
-  await trial.runRound()
-  expect(trial.failure).toBeUndefined()
-})
+testRound('a moved voter updates its entry again if a snapshot has replaced its own update', voterChanges, 176_786_168)

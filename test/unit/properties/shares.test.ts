@@ -1,10 +1,7 @@
-import { expect, test } from 'vitest'
-import { Trial } from '../../../src/properties/harness/trial.ts'
 import { property as deliveries } from '../../../src/properties/shares/deliveries/share-deliveries.property.ts'
 import { property as members } from '../../../src/properties/shares/members/share-members.property.ts'
 import { property as storage } from '../../../src/properties/shares/storage/share-storage.property.ts'
-import { failureOf } from './failure-text.ts'
-import { testProperty } from './in-vitest.ts'
+import { testProperty, testRound } from './in-vitest.ts'
 
 testProperty(storage, [
   'kip-932-first-write-wins',
@@ -30,8 +27,8 @@ testProperty(deliveries, [
   'samsa-share-reset-goes-unnoticed',
 ])
 
-test('a fetch may find the high watermark lagging although its topic is deleted before the response', async () => {
-  const trial = new Trial(deliveries, { seed: 176_786_034, shrinks: false })
-  await trial.runRound()
-  expect(failureOf(trial)).toBeUndefined()
-})
+testRound(
+  'a fetch may find the high watermark lagging although its topic is deleted before the response',
+  deliveries,
+  176_786_034,
+)
