@@ -115,6 +115,7 @@ export const indexesAreComplete = innerCheck('S20 indexes are complete', {
         spacingProblem(disk, name, segment, intervals) ??
         (segment === segments.at(-1) ? undefined : timeIndexEndProblem(disk, name, segment))
       if (problem === undefined) return true
+      if (isExcused('files with a flipped bit', node.rot.hasHitIndexOf(name, segment.baseOffset))) return undefined
       return mayBeWrong(segment.baseOffset) ? undefined : { message: `${name}: ${problem}`, offset: segment.baseOffset }
     })
   },

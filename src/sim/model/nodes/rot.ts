@@ -39,6 +39,14 @@ export class Rot {
     return this.#flips.some((flip) => isAbout(flip, log))
   }
 
+  /** Whether a bit has ever flipped in an index of this segment. An entry that it made invalid may have been dropped since. */
+  hasHitIndexOf(log: string, baseOffset: number): boolean {
+    return this.#flips.some(({ directory, file }) => {
+      const { kind, offset } = parseOffsetFileName(file) ?? {}
+      return directory === log && offset === baseOffset && (kind === 'index' || kind === 'timeindex')
+    })
+  }
+
   /** Like `reaches`, but only while the file has the flipped bit, or no start has dealt with it. Default: any log. */
   isInFilesOf(log?: string): boolean {
     return this.#flips.some((flip) => this.#isInFiles(flip, log))

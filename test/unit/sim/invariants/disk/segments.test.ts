@@ -106,6 +106,22 @@ describe('the indexes of a finished segment', () => {
     expect(inspected(int32s(1, BYTES), timeIndex)).toEqual([])
   })
 
+  test.each([
+    ['may lack an entry that had a flipped bit', logName(orders, 0, 'index'), []],
+    ['lack none for a bit in another segment', logName(orders, 3, 'index'), [expect.stringContaining('not indexed')]],
+  ])('%s', (_, path, violations) => {
+    const broker = new TimedBroker({}, { 'index.interval.bytes': `${BYTES}` }, [indexesAreComplete])
+    broker.files.set(path, index)
+    const { rot } = broker.model.node(1)
+    rot.applyFlip(path, 7)
+    rot.applyStart()
+    rot.applyReady()
+    broker.files.set(logName(orders, 0), concatenated(...[0, 1, 2].map((at) => batch({ at }))))
+    broker.files.set(path, int32s()).set(logName(orders, 0, 'index'), int32s())
+    broker.model.applyInspection(1)
+    expect(broker.violations).toEqual(violations)
+  })
+
   test('do not have an entry for every small batch', () => {
     const broker = new TimedBroker({}, {}, [indexesAreComplete])
     const offsets = Array.from({ length: 10 }, (_, at) => at)
