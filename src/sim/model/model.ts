@@ -254,7 +254,7 @@ export class ModelState implements Cluster {
   applyTrace(node: number, event: BrokerEvent): void {
     if (this.#sessions !== undefined && 'clientId' in event && isTenant(event.clientId)) {
       if (event.type === 'ControllerRequestStarted') this.controllers.termAt(node)?.noteWork(event.request)
-      return
+      if (event.type !== 'SessionExpired') return
     }
     const fact: TraceFact = { node, ...event }
     if (isReplicaEvent.has(fact.type)) this.#replicas.trace(this.#nodes.get(node)!, fact as ReplicaEvent)
