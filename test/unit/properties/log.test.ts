@@ -3,7 +3,7 @@ import { property as damage } from '../../../src/properties/log/log-damage.prope
 import { property as durability } from '../../../src/properties/log/log-durability.property.ts'
 import { property as identity } from '../../../src/properties/log/log-identity.property.ts'
 import { property as producers } from '../../../src/properties/log/log-producers.property.ts'
-import { testProperty } from './in-vitest.ts'
+import { testProperty, testRound } from './in-vitest.ts'
 
 testProperty(durability, [
   'kafka-3968-directory-not-synced',
@@ -50,3 +50,5 @@ testProperty(damage, [
   'kafka-9892-torn-producer-snapshot-believed',
 ])
 testProperty(identity)
+
+testRound('cleaned batches may return if a crash undoes the restart of their log', compaction, 1_116_620_197)

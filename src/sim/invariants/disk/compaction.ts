@@ -36,6 +36,8 @@ class Cleanings {
   readonly superseded = new Set<number>()
   /** After a truncation, or a crash that lost the end of the log, a producer's last batch may be one that was removed below this offset. */
   truncatedEnd = 0
+  /** The log was emptied, but until the next append a crash may bring back its cleaned batches. */
+  isEmptied = false
   hasChanged = false
 }
 
@@ -64,12 +66,21 @@ export const compaction = guarantee('S19 compaction', {
     return { message: `${name} is compacted up to ${endOffset}, but ${what} ${offset}`, offset }
   },
   SegmentsCleaned: (known) => void Object.assign(known, { hasChanged: true }),
-  LogLoaded(known, { replica, endOffset }) {
+  LogLoaded(known, { replica, startOffset, endOffset }) {
+    if (startOffset < replica.restartOffset) known.isEmptied = false
     if (known.reached.length === 0) return
     known.hasChanged = true
     if (endOffset < replica.endOffset) noteTruncation(known, replica, endOffset)
   },
-  LogBegunAnew: (known) => void Object.assign(known, new Cleanings()),
+  LogBegunAnew(known, { replica }) {
+    // Any prefix may return.
+    for (const { header } of replica.batchesBetween(0, known.mappedEnd))
+      noteSuperseded(known, replica, header.baseOffset)
+    known.isEmptied = true
+  },
+  BatchAppended(known) {
+    if (known.isEmptied) Object.assign(known, new Cleanings())
+  },
   LogTruncated(known, { replica, endOffset }) {
     noteTruncation(known, replica, endOffset)
     known.endOffset = Math.min(known.endOffset, endOffset)
