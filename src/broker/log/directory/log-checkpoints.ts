@@ -112,12 +112,13 @@ export class LogCheckpoints {
       this.#unloaded.get(directory)?.get(checkpoint)
     const points = entriesIn(this.#recoveryPoints)
     const notes = points !== undefined && this.#recoveryPoints.wasVerified ? parseNotes(points) : undefined
+    // The start offsets are written before any notes.
+    const areStartsLost = this.startOffsets.wasCorrupt || (!this.#hasStartOffsets && notes !== undefined)
     return {
       recoveryPoint: points?.get(directory) ?? (this.#hasRecoveryPoints ? 0 : undefined),
       startOffset:
         entriesIn(this.startOffsets)?.get(directory) ?? (this.#hasStartOffsets ? 0 : (notes?.startOffset ?? 0)),
-      // The start offsets are written before any notes.
-      isStartLost: this.startOffsets.wasCorrupt || (!this.#hasStartOffsets && notes !== undefined),
+      isStartLost: areStartsLost && directory !== METADATA_PARTITION,
       cleanedTo: entriesIn(this.#cleanedOffsets)?.get(directory) ?? 0,
       notes,
     }
