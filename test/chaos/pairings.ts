@@ -162,7 +162,7 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
     ],
   },
   'regressions/start-offsets-rot-after-retention': {
-    patches: [{ file: 'broker/log/recovery/lost-records.ts', replace: '!this.#options.isStartLost', by: 'true' }],
+    patches: [{ file: 'broker/log/recovery/lost-records.ts', replace: '!isStartLost', by: 'true' }],
   },
   'regressions/topic-id-never-synced': {
     patches: [{ file: 'broker/log/recovery/log-loader.ts', replace: 'syncTopicId(world, directory)', by: 'undefined' }],

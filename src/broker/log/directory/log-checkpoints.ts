@@ -32,7 +32,8 @@ export class LogCheckpoints {
   readonly #unloaded = new Map<string, Map<OffsetCheckpoint, Entries>>()
   /** False if the directory has logs but no recovery points, as when only the partitions were copied. */
   #hasRecoveryPoints = true
-  #hasStartOffsets = true
+  /** Until `complete`, the notes stand in for the start offsets, whose file stays as it is. A crash then leaves the same doubt. */
+  #areStartsLost = false
   #isStopping = false
 
   /** `logs` is the live map of the loaded logs. */
@@ -53,17 +54,24 @@ export class LogCheckpoints {
     )
   }
 
-  /** Whether the files must be written once the logs are loaded. */
-  get isIncomplete(): boolean {
-    return !this.#hasRecoveryPoints || this.startOffsets.wasCorrupt
-  }
-
   /** Changes nothing. @throws {DiskError} */
   async read(): Promise<void> {
     this.#hasRecoveryPoints = await this.#read(this.#recoveryPoints)
-    this.#hasStartOffsets = await this.#read(this.startOffsets)
+    const hasStartOffsets = await this.#read(this.startOffsets)
+    // The start offsets are written before any notes.
+    const hasNotes = this.#recoveryPoints.wasVerified && this.#unloaded.size > 0
+    this.#areStartsLost = this.startOffsets.wasCorrupt || (!hasStartOffsets && hasNotes)
     await this.#read(this.#cleanedOffsets)
     this.#allowForeignGaps()
+  }
+
+  /** Writes the files that were lost. Call it once the logs are loaded. @throws {DiskError} */
+  async complete(): Promise<void> {
+    // Without the new recovery points, segments after a deleted beginning would look like the remains of a power loss.
+    if (this.#areStartsLost || !this.#hasRecoveryPoints) await this.persist()
+    if (!this.#areStartsLost) return
+    this.#areStartsLost = false
+    await this.persist()
   }
 
   /** Call it if the directory has no logs. @throws {DiskError} */
@@ -112,13 +120,11 @@ export class LogCheckpoints {
       this.#unloaded.get(directory)?.get(checkpoint)
     const points = entriesIn(this.#recoveryPoints)
     const notes = points !== undefined && this.#recoveryPoints.wasVerified ? parseNotes(points) : undefined
-    // The start offsets are written before any notes.
-    const areStartsLost = this.startOffsets.wasCorrupt || (!this.#hasStartOffsets && notes !== undefined)
     return {
       recoveryPoint: points?.get(directory) ?? (this.#hasRecoveryPoints ? 0 : undefined),
-      startOffset:
-        entriesIn(this.startOffsets)?.get(directory) ?? (this.#hasStartOffsets ? 0 : (notes?.startOffset ?? 0)),
-      isStartLost: areStartsLost && directory !== METADATA_PARTITION,
+      startOffset: (this.#areStartsLost ? notes?.startOffset : entriesIn(this.startOffsets)?.get(directory)) ?? 0,
+      // The metadata log's start comes from its snapshots.
+      isStartLost: this.#areStartsLost && directory !== METADATA_PARTITION,
       cleanedTo: entriesIn(this.#cleanedOffsets)?.get(directory) ?? 0,
       notes,
     }
@@ -153,7 +159,7 @@ export class LogCheckpoints {
   /** Writes all three durably. */
   write(done: Done): void {
     // Start offsets come first, so that a recovery point is never below one.
-    const steps = [this.startOffsets, this.#recoveryPoints, this.#cleanedOffsets]
+    const steps = [...(this.#areStartsLost ? [] : [this.startOffsets]), this.#recoveryPoints, this.#cleanedOffsets]
     const next: Done = (error) => {
       const step = error === undefined ? steps.shift() : undefined
       if (step === undefined) done(error)

@@ -134,7 +134,7 @@ export class LogDirectory {
       else await loadLogs()
     }
     await this.forgetMissingLogs(new Set())
-    if (this.#checkpoints.isIncomplete) await this.#persistAtStart()
+    await whenThereIsRoom(world, () => this.#checkpoints.complete())
     // Partition directories created before a kill may not be durable yet.
     if (!this.#isClean) await syncDirectory(world, '')
   }

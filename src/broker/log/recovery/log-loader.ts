@@ -155,8 +155,7 @@ class LogLoader {
     this.#cleanedTo = Math.max(this.#cleanedTo, await files.list())
     if (!this.#options.isClean) files.snapshots = await restoreSnapshots(this.#options, files.bases)
     // If no segment reaches the start offset, the log restarts there, because the missing records were never durable.
-    const isOrphaned = this.#lost.isBeginningUnflushed(firstEpochStart)
-    files.keepSegments(isOrphaned ? 'none' : this.#options.startOffset)
+    files.keepSegments(this.#lost.keptFrom(firstEpochStart))
     await this.#rebuild.discardInterrupted(files.names)
     const beginning = this.#lost.atBeginning(firstEpochStart)
     if (beginning !== undefined) this.#add(beginning.header.baseOffset).accountDamage(beginning)

@@ -23,12 +23,17 @@ export class LostRecords {
   }
 
   /**
-   * Whether a power loss removed the first segments before they were durable. Later segments may have survived, but
-   * they are not a prefix of the log. If the beginning was deleted on purpose, the start offset was checkpointed first.
+   * The offset from which segments are loaded, or `none` if a power loss removed the first ones before they were durable. Later ones may
+   * have survived, but they are not a prefix of the log. If the beginning was deleted on purpose, the start offset was checkpointed first.
    * A log from another broker has at least a recovery point or a leader epoch at its first offset.
    */
-  isBeginningUnflushed(firstEpochStart = 0): boolean {
-    return !this.#options.isStartLost && this.#beginsUnexplained(firstEpochStart)
+  keptFrom(firstEpochStart = 0): number | 'none' {
+    const { isStartLost, isClean, isReplicated, startOffset } = this.#options
+    if (!isStartLost) return this.#beginsUnexplained(firstEpochStart) ? 'none' : startOffset
+    // An interrupted start may have added an empty segment for the loss of `atBeginning`. It would look like a torn one.
+    const [first, second = 0] = this.#files.bases
+    const mayBeAdded = isReplicated === true && !isClean && first === startOffset && second > this.flushedEnd
+    return mayBeAdded && this.#files.isEmpty(first) ? second : startOffset
   }
 
   #beginsUnexplained(firstEpochStart: number): boolean {

@@ -361,14 +361,24 @@ describe('after a kill, an unflushed batch', () => {
 })
 
 describe('a damaged checkpoint of the start offsets, after a deletion and a kill', () => {
+  /** `moments` has the files before each disk operation of the start. */
   async function restarted(isReplicated: boolean) {
     const { files, paths, expected } = await written('a kill')
     const [first, second] = paths.filter((path) => path.endsWith('.log'))
     const base = Number(/(\d+)\.log$/.exec(second!)![1])
     const left = new Map([...files].filter(([path]) => !path.startsWith(first!.slice(0, -'log'.length))))
     const machine = machineWith(changed(left, 'log-start-offset-checkpoint', flipped(6, 1)))
+    const moments: Files[] = []
+    machine.node.disk.injector = () => void moments.push(filesOf(machine))
     const { log } = await machine.run(start(machine, 'delete', [], isReplicated))
-    return { machine, log, base, later: expected.batches.slice(base - expected.startOffset) }
+    machine.node.disk.injector = undefined
+    return {
+      machine,
+      log,
+      moments: [...moments, filesOf(machine)],
+      base,
+      later: expected.batches.slice(base - expected.startOffset),
+    }
   }
 
   it('costs a single replica no record', async () => {
@@ -376,9 +386,10 @@ describe('a damaged checkpoint of the start offsets, after a deletion and a kill
     expect(await contentsOf(machine, log)).toMatchObject({ startOffset: base, batches: later })
   })
 
-  it('makes one of several replicas keep its records and ask for the beginning, also after another kill', async () => {
+  it('makes one of several replicas keep its records and ask for the beginning, also after a kill at any step of its start', async () => {
     const first = await restarted(true)
-    for (const { machine, log } of [first, await loaded(filesOf(first.machine))]) {
+    for (const files of first.moments) {
+      const { machine, log } = await loaded(files)
       const { batches } = await contentsOf(machine, log)
       expect([log.damage.from, batches.slice(first.base)]).toEqual([0, first.later])
     }
