@@ -1,6 +1,6 @@
 /** Reads log directories from the simulated disk, independently of the broker's code. */
 
-import { START_OFFSETS } from '../../broker/log/directory/file-names.ts'
+import { RECOVERY_POINTS, START_OFFSETS } from '../../broker/log/directory/file-names.ts'
 import { METADATA_PARTITION } from '../../protocol/constants.ts'
 import { BATCH_HEADER_BYTES, batchBytes, batchMagic, MAGIC } from '../../protocol/record-batch.ts'
 import { checkBatchFrame } from '../../protocol/record-batch-validation.ts'
@@ -144,6 +144,12 @@ function readOffsetCheckpoint(bytes: Uint8Array): ReadonlyMap<string, number> {
 export function checkpointEntries(bytes: Uint8Array): readonly (readonly string[])[] | undefined {
   const lines = decodeUtf8(bytes)?.trimEnd().split('\n')
   return lines?.slice(2).map((line) => line.split(' '))
+}
+
+/** The copy of a log's start offset among the recovery points. It may be older than the checkpoint of the start offsets. */
+export function notedStart(disk: DiskView, name: string): number {
+  const entries = checkpointEntries(disk.read('', RECOVERY_POINTS) ?? new Uint8Array(0))
+  return Number(entries?.find(([topic, index]) => `${topic}-${index}` === `#start#${name}`)?.[2] ?? 0)
 }
 
 /** The offset from which a restart would load a partition's log. A log that was restarted at an offset has no segment below it. */

@@ -30,8 +30,8 @@ class Cleanings {
    */
   readonly aborted = new Set<number>()
   /**
-   * The offsets of the records that one of them could remove for a later record with the same key, which was then truncated. The repair
-   * of a damaged replica does that, and copies the later record again.
+   * The offsets of the records that one of them could remove for a later record with the same key, as of the last truncation. The repair
+   * of a damaged replica truncates the later record, and copies it again.
    */
   readonly superseded = new Set<number>()
   /** After a truncation, or a crash that lost the end of the log, a producer's last batch may be one that was removed below this offset. */
@@ -74,8 +74,7 @@ export const compaction = guarantee('S19 compaction', {
   },
   LogBegunAnew(known, { replica }) {
     // Any prefix may return.
-    for (const { header } of replica.batchesBetween(0, known.mappedEnd))
-      noteSuperseded(known, replica, header.baseOffset)
+    noteSuperseded(known, replica)
     known.isEmptied = true
   },
   BatchAppended(known) {
@@ -131,7 +130,7 @@ function checkRatio({ name, node, config, startOffset, cleanedTo }: Replica, end
 }
 
 function noteTruncation(known: Cleanings, replica: Replica, endOffset: number): void {
-  if (endOffset < known.mappedEnd) noteSuperseded(known, replica, endOffset)
+  if (endOffset < known.mappedEnd) noteSuperseded(known, replica)
   known.mappedEnd = Math.min(known.mappedEnd, endOffset)
   known.truncatedEnd = Math.max(known.truncatedEnd, known.endOffset)
   for (const offset of known.superseded) if (offset >= endOffset) known.superseded.delete(offset)
@@ -160,11 +159,12 @@ function noteAborted(known: Cleanings, replica: Replica, endOffset: number): voi
   for (const offset of aborted) if (offset < endOffset) known.aborted.add(offset)
 }
 
-function noteSuperseded({ aborted, superseded, mappedEnd }: Cleanings, replica: Replica, cutOffset: number): void {
-  const { below: truncated } = lastRecords(replica.batchesFrom(cutOffset), aborted, mappedEnd)
-  for (const { header, records } of replica.batchesBetween(0, cutOffset)) {
+function noteSuperseded({ aborted, superseded, mappedEnd }: Cleanings, replica: Replica): void {
+  const { below: last } = lastRecords(replica.batches, aborted, mappedEnd)
+  for (const { header, records } of replica.batchesBetween(0, mappedEnd)) {
     if (header.isControl) continue
-    for (const { key, offset } of records) if (key !== undefined && truncated.has(key)) superseded.add(offset)
+    for (const { key, offset } of records)
+      if (key !== undefined && offset < (last.get(key)?.offset ?? 0)) superseded.add(offset)
   }
 }
 

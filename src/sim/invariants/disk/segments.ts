@@ -111,17 +111,25 @@ export const indexesAreComplete = innerCheck('S20 indexes are complete', {
       return `${name} still has ${orphan.name}, but its first segment is ${firstBase}`
     const intervals = node.logConfigs(replica, 'all').map(({ indexIntervalBytes }) => indexIntervalBytes)
     return checkEach(segments, (segment) => {
+      const wasHit = (index: 'index' | 'timeindex') =>
+        isExcused('files with a flipped bit', node.rot.hasHitIndex(name, segment.baseOffset, index))
+      const timeProblem = segment === segments.at(-1) ? undefined : timeIndexEndProblem(disk, name, segment)
       const problem =
-        spacingProblem(disk, name, segment, intervals) ??
-        (segment === segments.at(-1) ? undefined : timeIndexEndProblem(disk, name, segment))
+        spacingProblem(disk, name, segment, intervals, () => wasHit('index')) ??
+        (timeProblem === undefined || wasHit('timeindex') ? undefined : timeProblem)
       if (problem === undefined) return true
-      if (isExcused('files with a flipped bit', node.rot.hasHitIndexOf(name, segment.baseOffset))) return undefined
       return mayBeWrong(segment.baseOffset) ? undefined : { message: `${name}: ${problem}`, offset: segment.baseOffset }
     })
   },
 })
 
-function spacingProblem(disk: DiskView, name: string, { baseOffset, batches }: DiskSegment, intervals: number[]) {
+function spacingProblem(
+  disk: DiskView,
+  name: string,
+  { baseOffset, batches }: DiskSegment,
+  intervals: number[],
+  mayLackEntry: () => boolean,
+) {
   const index = indexFile(disk, name, baseOffset, 'index')
   if (index === undefined) return `segment ${baseOffset} has no offset index`
   let at = 0
@@ -132,7 +140,7 @@ function spacingProblem(disk: DiskView, name: string, { baseOffset, batches }: D
     const distance = position - indexedPosition
     const isWrong = isIndexed
       ? waste.isExcessive('entries', distance < Math.min(...intervals) * NEEDLESS_BELOW)
-      : distance > Math.max(...intervals)
+      : distance > Math.max(...intervals) && !mayLackEntry()
     if (isWrong) {
       return `offset ${header.lastOffset} is ${isIndexed ? '' : 'not '}indexed, ${distance} bytes after the previous entry; index.interval.bytes is ${intervals.at(-1)}`
     }

@@ -1,6 +1,7 @@
-import { START_OFFSETS } from '../../../broker/log/directory/file-names.ts'
+import { RECOVERY_POINTS, START_OFFSETS } from '../../../broker/log/directory/file-names.ts'
 import { errorCode } from '../../../protocol/errors.ts'
-import { restoredStart } from '../../facts/log-files.ts'
+import { notedStart, restoredStart } from '../../facts/log-files.ts'
+import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/node.ts'
 import { isShareStatePartition } from '../../model/queues/state-log.ts'
 import { checkEach, guarantee, type Outcome } from '../invariant.ts'
@@ -27,21 +28,27 @@ export const retention = guarantee('S1 retention deletes what it may', {
     const node = model.node(id)
     state.wasStopIncomplete = node.wasFullSince(node.previousEndUs) && !node.hasCleanMarker
   },
-  LogLoaded({ deleted, wasStopIncomplete }, { replica, startOffset: offset }, { isExcused }) {
+  LogLoaded({ deleted, wasStopIncomplete }, { replica, startOffset: offset }, model) {
     if (replica.isMetadata) return
     const { name, startOffset: before, node } = replica
     const segment = deleted.get(replica) ?? -1
     if (offset <= segment) {
-      if (isExcused('files with a flipped bit', node.rot.isNewIn(START_OFFSETS))) return
+      if (mayFallBackTo(offset, replica, model)) return void deleted.delete(replica)
       const message = `${name} was loaded with log start offset ${offset}, although segment ${segment} was removed`
       return { message, offset }
     }
     if (node.lastEnd !== 'clean' || offset >= before) return
-    if (isExcused('an unclean stop on a full disk', wasStopIncomplete)) return
+    if (model.isExcused('an unclean stop on a full disk', wasStopIncomplete)) return
     const message = `${name} had log start offset ${before} before a clean shutdown and ${offset} after it`
     return { message, offset }
   },
 })
+
+/** After a flipped bit in the start offsets, a load has only their copy among the recovery points, if that is intact. */
+function mayFallBackTo(offset: number, { name, node }: Replica, { isExcused }: Model): boolean {
+  const isAtCopy = node.rot.isNewIn(RECOVERY_POINTS) || offset >= notedStart(node.disk(), name)
+  return isExcused('files with a flipped bit', node.rot.isNewIn(START_OFFSETS) && isAtCopy)
+}
 
 /** The highest log start offset that was acknowledged, for each partition and for each replica that has responded. */
 type Acknowledged = Map<Replica['log'] | Replica, number>
@@ -51,17 +58,18 @@ export const deletionsLast = guarantee('S1 deletions last', {
     'An acknowledged DeleteRecords request has deleted all that it asked for. No replica that leads the partition, or could be elected cleanly, has those records afterwards, even if it crashes.',
   source: 'KIP-107; durability contract',
   initial: (): Acknowledged => new Map(),
-  RecordsDeleted(acknowledged, { replica, errorCode: code, requestedOffset, lowWatermark: offset }) {
+  RecordsDeleted(acknowledged, { replica, errorCode: code, requestedOffset, lowWatermark: offset }, model) {
     if (code !== errorCode.NONE) return
     const { name, log, startOffset } = replica
     for (const key of [log, replica]) acknowledged.set(key, Math.max(acknowledged.get(key) ?? 0, offset))
     const returned = `DeleteRecords for ${name} returned the log start offset ${offset}`
     if (offset > startOffset) return { message: `${returned}, but the log starts at ${startOffset}`, offset }
-    if (offset >= requestedOffset) return checkCandidates(acknowledged, replica) ?? true
+    if (offset >= requestedOffset) return checkCandidates(acknowledged, replica, model) ?? true
     return { message: `${returned}, but the request was for offset ${requestedOffset}`, offset }
   },
-  LogLoaded(acknowledged, { replica, startOffset: offset }) {
+  LogLoaded(acknowledged, { replica, startOffset: offset }, model) {
     const least = acknowledged.get(replica) ?? 0
+    if (offset < least && mayFallBackTo(offset, replica, model)) return void acknowledged.set(replica, offset)
     const message = `${replica.name} was loaded with log start offset ${offset}, although the deletion of records below ${least} was acknowledged`
     return offset < least ? { message, offset } : least > 0 || undefined
   },
@@ -77,10 +85,10 @@ export const deletionsLast = guarantee('S1 deletions last', {
     })
   },
   // Each new leader adopts an ISR too.
-  IsrAdopted: (acknowledged, { replica }) => checkCandidates(acknowledged, replica),
+  IsrAdopted: (acknowledged, { replica }, model) => checkCandidates(acknowledged, replica, model),
 })
 
-function checkCandidates(acknowledged: Acknowledged, { log, name }: Replica): Outcome {
+function checkCandidates(acknowledged: Acknowledged, { log, name }: Replica, { isExcused }: Model): Outcome {
   const least = acknowledged.get(log)
   if (!least || log?.partition === undefined) return undefined
   const { isr, elr, leader } = log.partition
@@ -89,6 +97,8 @@ function checkCandidates(acknowledged: Acknowledged, { log, name }: Replica): Ou
     if (replica === undefined) return undefined
     const offset = Math.min(replica.startOffset, restoredStart(replica.node.disk(), name))
     if (offset >= least) return true
+    const isUnreadable = replica.startOffset >= least && replica.node.rot.isNewIn(START_OFFSETS)
+    if (isExcused('files with a flipped bit', isUnreadable)) return undefined
     const starts =
       replica.startOffset < least ? `starts at ${replica.startOffset}` : `would start at ${offset} after a crash`
     const role = id === leader ? 'leads' : 'could be elected'

@@ -40,11 +40,11 @@ export const atomicity = guarantee<WeakMap<StateRecord, number>>('S12 transactio
     // AddOffsetsToTxn may name a partition of `__consumer_offsets` before that topic exists.
     const hadOffsets = metadataHistory.at(imageEnds.get(before) ?? 0).topicId(OFFSETS_TOPIC) !== undefined
     const due = before.state.partitions.filter((name) => hadOffsets || !isOffsetsPartition(name))
-    const { producerId } = before.state
+    const producer = before.state
+    const mayLack = (name: string) =>
+      transactions.mayContradict(id, name, producer.producerId) || transactions.mayRefuseMarker(name, producer)
     const partition = due.find(
-      (name) =>
-        !marked?.has(name) &&
-        !isExcused('transaction states that logs contradict', transactions.mayContradict(id, name, producerId)),
+      (name) => !marked?.has(name) && !isExcused('transaction states that logs contradict', mayLack(name)),
     )
     if (partition === undefined) return true
     const message = `${term.node.name} completes the transaction of ${id}, but ${partition} has not committed its marker for ${producerOf(before.state)}`

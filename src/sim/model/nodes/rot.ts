@@ -39,11 +39,11 @@ export class Rot {
     return this.#flips.some((flip) => isAbout(flip, log))
   }
 
-  /** Whether a bit has ever flipped in an index of this segment. An entry that it made invalid may have been dropped since. */
-  hasHitIndexOf(log: string, baseOffset: number): boolean {
+  /** Whether a bit has ever flipped in this index of a segment. An entry that it made invalid may have been dropped since. */
+  hasHitIndex(log: string, baseOffset: number, index: 'index' | 'timeindex'): boolean {
     return this.#flips.some(({ directory, file }) => {
       const { kind, offset } = parseOffsetFileName(file) ?? {}
-      return directory === log && offset === baseOffset && (kind === 'index' || kind === 'timeindex')
+      return directory === log && offset === baseOffset && kind === index
     })
   }
 

@@ -48,8 +48,8 @@ export class Transactions {
   readonly #withLostStates = new Set<string>()
   /** The producers of which the only replica of a partition has lost a committed batch, until their next marker there. */
   readonly #withLostBatches = new Set<string>()
-  /** The partitions and producers of which an unverified batch has an epoch that was never given out. It fences the real producer there. */
-  readonly #withForgedEpochs = new Set<string>()
+  /** The highest epoch that an unverified batch had before it was given out, by partition and producer id. */
+  readonly #forgedEpochs = new Map<string, number>()
   /** The other markers that clients have sent, by producer id and coordinator epoch. */
   readonly #repeated = new Set<string>()
 
@@ -119,10 +119,9 @@ export class Transactions {
     return this.#withLostStates.has(transactionalId) || this.#model.damageTo((name) => name === partition) !== undefined
   }
 
-  /** The same for what a partition has of a producer. That may be lost, damaged or forged too, or be deleted with its topic. */
+  /** The same for what a partition has of a producer. That may be lost or damaged too, or be deleted with its topic. */
   mayContradict(transactionalId: string, partition: string, producerId: number): boolean {
     if (this.hasLostState(transactionalId) || this.#withLostBatches.has(`${partition}/${producerId}`)) return true
-    if (this.#withForgedEpochs.has(`${partition}/${producerId}`)) return true
     if (this.#model.damageTo((name) => name === partition) !== undefined) return true
     const topic = partition.slice(0, partition.lastIndexOf('-'))
     const { catalogs } = this.#model
@@ -131,6 +130,11 @@ export class Transactions {
     // A transaction that has met the former topic may leave records open, until the marker of the next one.
     const own = this.#byProducer.get(producerId)?.filter(({ partitions }) => partitions.includes(partition)) ?? []
     return keyAt(Infinity) === undefined || own.slice(-2).some(({ imageEnd }) => keyAt(imageEnd) !== keyAt(Infinity))
+  }
+
+  /** Whether a partition may refuse a marker with this epoch, because a forged batch has fenced the real producer there. */
+  mayRefuseMarker(partition: string, { producerId, producerEpoch }: ProducerIdentity): boolean {
+    return producerEpoch <= (this.#forgedEpochs.get(`${partition}/${producerId}`) ?? -1)
   }
 
   /**
@@ -153,8 +157,8 @@ export class Transactions {
   #noteClientMarker(marker: SentMarker): void {
     if (this.repeatedBy(marker).length > 0) this.#repeated.add(`${marker.producerId}/${marker.coordinatorEpoch}`)
     else
-      for (const key of partitionsOf(marker).map((name) => `${name}/${marker.producerId}`))
-        this.#overridden.set(key, Math.max(this.#overridden.get(key) ?? -1, marker.producerEpoch))
+      for (const name of partitionsOf(marker))
+        raise(this.#overridden, `${name}/${marker.producerId}`, marker.producerEpoch)
   }
 
   #noteLost({ log, batches }: FactOf<'CommittedBatchesLost'>): void {
@@ -184,8 +188,7 @@ export class Transactions {
   #place({ replica, batch: { header, bytes } }: FactOf<'BatchAppended'>): void {
     const { log, role, producers } = replica
     const marker = header.isControl ? readEndTxnMarker(bytes, 0) : undefined
-    const known = this.coordinatorEpochs.get(header.producerId) ?? -1
-    if (marker !== undefined) this.coordinatorEpochs.set(header.producerId, Math.max(known, marker.coordinatorEpoch))
+    if (marker !== undefined) raise(this.coordinatorEpochs, header.producerId, marker.coordinatorEpoch)
     const transactionalId = this.#owners.get(header.producerId)
     if (log === undefined || role !== 'leader' || transactionalId === undefined) return
     const producer = producers.get(header.producerId)
@@ -202,7 +205,7 @@ export class Transactions {
     const { state } = this.#committed.get(transactionalId) ?? {}
     const isForged = state?.producerId === header.producerId && header.producerEpoch > state.producerEpoch
     if (isForged && isUnverified && this.#model.lateRequests.usesOldProtocol(header))
-      this.#withForgedEpochs.add(`${log.name}/${header.producerId}`)
+      raise(this.#forgedEpochs, `${log.name}/${header.producerId}`, header.producerEpoch)
     this.#placements.set(placeOf(log, header), { transactionalId, state, transaction, marker, open, isUnverified })
   }
 
@@ -226,7 +229,7 @@ export class Transactions {
     for (const batch of log.batchesFrom(fromOffset)) {
       const placement = batch.header.isTransactional ? this.placementOf(log, batch.header) : undefined
       if (placement === undefined) continue
-      const excuse = this.#excuseOf(placement.transactionalId, log.name, batch.header)
+      const excuse = this.#excuseOf(placement, log.name, batch.header)
       this.#bus.emit({ type: 'TransactionalBatchCommitted', log, batch, placement, excuse })
       if (placement.marker === undefined) continue
       placement.transaction?.marked.add(log.name)
@@ -234,11 +237,24 @@ export class Transactions {
     }
   }
 
-  #excuseOf(id: string, partition: string, { producerId, producerEpoch }: ProducerIdentity): Excuse | undefined {
+  #excuseOf(
+    { transactionalId: id, marker, open }: Placement,
+    partition: string,
+    { producerId, producerEpoch }: ProducerIdentity,
+  ): Excuse | undefined {
     // The coordinator's own marker for that transaction may have the next epoch.
     if (producerEpoch - 1 <= (this.#overridden.get(`${partition}/${producerId}`) ?? -2)) return "a producer's markers"
-    return this.mayContradict(id, partition, producerId) ? 'transaction states that logs contradict' : undefined
+    // Records whose marker was refused stay open until a later one.
+    const isLeftOpen =
+      marker !== undefined && open?.transaction !== undefined && this.mayRefuseMarker(partition, open.transaction)
+    return isLeftOpen || this.mayContradict(id, partition, producerId)
+      ? 'transaction states that logs contradict'
+      : undefined
   }
+}
+
+function raise<Key>(epochs: Map<Key, number>, key: Key, epoch: number): void {
+  epochs.set(key, Math.max(epochs.get(key) ?? -1, epoch))
 }
 
 /** The names of the partitions that a marker is sent to. */

@@ -64,6 +64,18 @@ describe('S1: a deletion of records', () => {
     ])
   })
 
+  test('is undone by a flipped bit in the start offsets only as far as the recovery points lack it', () => {
+    deleted(3, 3)
+    judge.files.set('recovery-point-offset-checkpoint', Buffer.from('0\n2\norders 0 2\n#start#orders 0 2\n'))
+    judge.model.node(1).rot.applyFlip('log-start-offset-checkpoint', 0)
+    judge.restart('process-kill')
+    judge.loaded(6, { startOffset: 2 })
+    expect(judge.broken).toEqual([])
+    judge.restart('process-kill')
+    judge.loaded(6, { startOffset: 0 })
+    expect(judge.broken).toEqual([expect.stringContaining(`${LAST}: orders-0 was loaded with log start offset 0`)])
+  })
+
   test.each(['clean', 'process-kill', 'power-loss'] as const)('that was acknowledged is permanent (%s)', (how) => {
     deleted(3, 3)
     judge.flushed(6)

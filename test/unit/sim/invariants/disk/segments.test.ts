@@ -108,6 +108,11 @@ describe('the indexes of a finished segment', () => {
 
   test.each([
     ['may lack an entry that had a flipped bit', logName(orders, 0, 'index'), []],
+    [
+      'lack none for a bit in the time index',
+      logName(orders, 0, 'timeindex'),
+      [expect.stringContaining('not indexed')],
+    ],
     ['lack none for a bit in another segment', logName(orders, 3, 'index'), [expect.stringContaining('not indexed')]],
   ])('%s', (_, path, violations) => {
     const broker = new TimedBroker({}, { 'index.interval.bytes': `${BYTES}` }, [indexesAreComplete])

@@ -116,6 +116,14 @@ describe('atomicity', () => {
     )
   })
 
+  test('a forged epoch excuses no wrong marker, and no missing one of a later epoch', () => {
+    const settings = { 'transaction.partition.verification.enable': 'false' }
+    const forged = () => new TransactionScene(name, { settings }).opened().produce('forged', 9, 11).append()
+    expect(forged().mark('COMMIT', 9).violation).toContain('had not committed that decision')
+    const later = forged().store('Ongoing', 10).store('PrepareCommit', 10).store('CompleteCommit', 10)
+    expect(later.violation).toContain('orders-0 has not committed its marker')
+  })
+
   test('a deleted topic needs no marker', () => {
     const scene = opened().store('PrepareCommit')
     scene.cluster.commitMetadata({
