@@ -79,6 +79,7 @@ function* unreportedReplicas({ stage: { model }, serving }: Cluster): Generator<
 
 async function settle(cluster: Cluster): Promise<void> {
   const { stage, controller, brokers } = cluster
+  const limitMs = RECOVERY_MS + fetchWaitsMs(cluster)
   for (let ms = 0; ; ms += CHECK_MS) {
     for (const { id, state } of brokers.values()) {
       if (state === 'ended') cluster.start(id)
@@ -88,11 +89,18 @@ async function settle(cluster: Cluster): Promise<void> {
     const [problem] = problemsOf(cluster)
     if (problem === undefined) return
     ensure(
-      ms < RECOVERY_MS,
-      `${RECOVERY_MS} ms after the last fault, ${problem}`,
+      ms < limitMs,
+      `${limitMs} ms after the last fault, ${problem}`,
       'without faults, every replica catches up with its leader, and no work is left',
     )
   }
+}
+
+/** As in Kafka, a fetch that may return less than it waits for takes its whole time, even if the follower is behind. */
+function fetchWaitsMs({ stage: { setup, model } }: Cluster): number {
+  if ((setup.fetchBytesMin ?? 1) <= setup.fetchBytes) return 0
+  const replicas = [...model.logs.values()].flatMap((log) => log.replicas)
+  return FETCH_WAIT_MS * Math.max(0, ...replicas.map(({ batches }) => batches.length))
 }
 
 function* problemsOf(cluster: Cluster): Generator<string> {
