@@ -330,8 +330,9 @@ export class ModelState implements Cluster {
         if (this.nodes.length === 1) this.#forgetMetadata()
       },
       FileCorrupted: (fact) => {
-        if (fact.isCovered) at(fact).rot.applyFlip(fact.path, fact.position)
-        else at(fact).damage.applyCorruption(fact.path, fact.position)
+        // A broker derives its offset checkpoints again under every profile.
+        if (fact.isCovered || fact.path.endsWith('offset-checkpoint')) at(fact).rot.applyFlip(fact.path, fact.position)
+        if (!fact.isCovered) at(fact).damage.applyCorruption(fact.path, fact.position)
       },
       ReplicaRoleChanged: (fact) => fact.role === 'leader' && at(fact).damage.applyLeadership(fact.partition),
       MetadataCommitted: (fact) => Object.assign(at(fact), { deliveredEnd: fact.endOffset }),

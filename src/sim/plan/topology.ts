@@ -99,7 +99,7 @@ export function settingsOf(
     ...node.settings,
     ...(plan.security && securitySettings(plan.security)),
   }
-  if (!isCluster(plan)) return settings
+  if (!isCluster(plan)) return id === 1 ? settings : { ...settings, 'node.id': String(id) }
   return {
     ...settings,
     'node.id': String(id),

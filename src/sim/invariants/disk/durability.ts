@@ -199,7 +199,7 @@ function checkpointOf({ node, name }: Replica, file: string): number {
 }
 
 /** A restart trusts each segment that is followed by one that begins below the recovery point. */
-function checkSynced({ name: partition, startOffset }: Replica, disk: DiskView, recoveryPoint: number): Outcome {
+function checkSynced({ name: partition, node, startOffset }: Replica, disk: DiskView, recoveryPoint: number): Outcome {
   const segments = disk.numbered(partition, 'log')
   const isTrusted = (at: number): boolean => {
     const next = segments[at + 1]?.offset ?? Number.MAX_SAFE_INTEGER
@@ -212,6 +212,8 @@ function checkSynced({ name: partition, startOffset }: Replica, disk: DiskView, 
     if (segments[at]?.offset !== offset || !SEGMENT_FILES.includes(extension) || !isTrusted(at)) continue
     // A segment that the cleaner has just renamed is durable under its temporary name.
     if (disk.durableFile(partition, `${name}.swap`) !== undefined) continue
+    // A lookup that meets a flipped entry drops it without a sync. Every lookup confirms its entry, whatever a power loss leaves.
+    if (extension === 'index' && node.rot.hasHitIndex(partition, offset, 'index')) continue
     return `a restart would trust ${name} of ${partition} without recovery, but it is not synced`
   }
   return true

@@ -101,6 +101,11 @@ describe('a run', () => {
     expect(violations.map(({ kind }) => kind)).not.toContain('simulator')
   })
 
+  test('of a single node may give it any id', async () => {
+    const { violations } = await simulate({ ...quiet, nodes: [{ id: 7, roles: ['controller', 'broker'] }] }, nodeHost())
+    expect(violations).toEqual([])
+  })
+
   test('of an unknown mutant or workload is refused', async () => {
     for (const name of ['mutant', 'workload'] as const) {
       await expect(simulate({ ...quiet, [name]: 'unheard-of' }, nodeHost())).rejects.toThrow(
@@ -126,6 +131,19 @@ describe('beyond the promise', () => {
       const { violations } = await simulate(generatePlan(seed, { profile: 'beyond-the-promise' }), host)
       expect(violations).toEqual([])
     }
+  })
+
+  test('a corrupt checkpoint is a cause for a warning', async () => {
+    const faults: readonly Fault[] = [
+      { id: 1, trigger: { on: 'time', atMs: 500 }, strike: { kind: 'clean-restart', downMs: 1000 } },
+      {
+        id: 2,
+        trigger: { on: 'time', atMs: 1400 },
+        strike: { kind: 'rot', path: 'log-start-offset-checkpoint', at: 0 },
+      },
+    ]
+    const { struck, violations } = await simulate({ ...quiet, profile: 'beyond-the-promise', faults }, nodeHost())
+    expect([struck.get('rot'), violations]).toEqual([1, []])
   })
 
   test('a corrupt record is found, and never served', async () => {

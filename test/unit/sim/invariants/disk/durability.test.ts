@@ -61,6 +61,25 @@ describe('a checkpoint', () => {
   })
 
   test.each([
+    ['index', []],
+    ['timeindex', [expect.stringContaining('00.index of orders-0 without recovery')]],
+  ])('may be above an offset index that has dropped an entry after a flipped bit (in the %s)', (hit, violations) => {
+    const broker = written({ 0: 2, 2: 1, 3: 1 })
+    const { rot } = broker.model.node(1)
+    broker.files.set(logName(orders, 0, hit), Uint8Array.of(1))
+    rot.applyFlip(logName(orders, 0, hit), 0)
+    rot.applyStart()
+    rot.applyReady()
+    broker.files.delete(logName(orders, 0, hit))
+    broker.files
+      .set('recovery-point-offset-checkpoint', checkpoint(3))
+      .set(logName(orders, 0, 'index'), new Uint8Array(8))
+    broker.event({ type: 'LogFlushed', partition: orders, endOffset: 3 })
+    broker.model.applyInspection(1)
+    expect(broker.violations).toEqual(violations)
+  })
+
+  test.each([
     [0, []],
     [2, [expect.stringContaining('has the offset of the removed log')]],
   ])('has no offset of an earlier log with the same name (%i)', (offset, violations) => {
