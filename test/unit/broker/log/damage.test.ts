@@ -3,10 +3,12 @@
 import { crc32 } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
 import type { LogDirectory } from '../../../../src/broker/log/directory/log-directory.ts'
+import type { PartitionLog } from '../../../../src/broker/log/partition-log.ts'
 import {
   appendAll,
   batchOf,
   DIRECTORY,
+  find,
   flush,
   hex,
   logFile,
@@ -33,6 +35,8 @@ import {
 describe.each<Stop>(['a clean stop', 'a kill'])('after %s', (stop) => {
   it('a flipped bit in any file costs at most its own batch, and is reported if it does', async () => {
     const { expected, files, paths } = await written(stop)
+    const largestTimes = (log: PartitionLog) => log.segments.map(({ maxTimestamp }) => maxTimestamp)
+    const intactTimes = largestTimes((await loaded(files)).log)
     const flips = paths.flatMap((path) =>
       Array.from({ length: 2 * files.get(path)!.length }, (_, at) => ({
         path,
@@ -52,7 +56,8 @@ describe.each<Stop>(['a clean stop', 'a kill'])('after %s', (stop) => {
       const lost = unreadable(actual, expected, where)
       expect(lost.size, where).toBeLessThanOrEqual(path.endsWith('.log') ? 1 : 0)
       expect([actual.aborted, actual.stableEnd], where).toEqual([expected.aborted, expected.stableEnd])
-      if (lost.size > 0)
+      if (lost.size === 0) expect([actual.times, largestTimes(log)], where).toEqual([expected.times, intactTimes])
+      else
         expect([log.damage.from, lines], where).toEqual([expect.any(Number), [expect.stringContaining('is corrupt')]])
       const areEpochsRight = actual.batches.every(
         (batch, at) => (batch ?? expected.batches[at]!).epoch === expected.batches[at]!.epoch,
@@ -87,6 +92,23 @@ describe('after a clean stop', () => {
     for (const path of paths.filter((each) => !/\.log$|partition\.metadata$/.test(each))) {
       const { machine, log } = await loaded(changed(files, path, change))
       expect(await contentsOf(machine, log), path).toEqual(expected)
+    }
+  })
+
+  it('a search by time goes on past a wrong entry of the offset index that the load has not noticed', async () => {
+    const writer = new SimulatedMachine()
+    const { directory, log } = await writer.run(start(writer, 'delete'))
+    const times = [1000, 1001, 1002, 1003, 1004, 1005]
+    appendAll(
+      log,
+      times.map((timestamp) => ({ timestamp })),
+    )
+    await writer.run(directory.stop(1))
+    const files = changed(filesOf(writer), logFile(0).replace('.log', '.index'), flipped(7, 1))
+    for (const [offset, time] of times.entries()) {
+      const { machine, log, lines } = await loaded(files)
+      expect(lines).toEqual([])
+      expect(await find(machine, log, time)).toMatchObject({ offset })
     }
   })
 
@@ -380,6 +402,13 @@ describe('a damaged checkpoint of the start offsets, after a deletion and a kill
       later: expected.batches.slice(base - expected.startOffset),
     }
   }
+
+  it('brings back no deletion from before the last checkpoint', async () => {
+    const { directory, machine } = await loaded((await written('a kill')).files)
+    await checkpoint(machine, directory)
+    const { log } = await loaded(changed(filesOf(machine), 'log-start-offset-checkpoint', flipped(6, 1)))
+    expect(log.startOffset).toBe(2)
+  })
 
   it('costs a single replica no record', async () => {
     const { machine, log, base, later } = await restarted(false)
