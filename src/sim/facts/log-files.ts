@@ -146,10 +146,11 @@ export function checkpointEntries(bytes: Uint8Array): readonly (readonly string[
   return lines?.slice(2).map((line) => line.split(' '))
 }
 
-/** The copy of a log's start offset among the recovery points. It may be older than the checkpoint of the start offsets. */
-export function notedStart(disk: DiskView, name: string): number {
+/** A note about a log among the recovery points: the copy of its start offset, or where the gap around its recovery point begins. */
+export function noteOn(disk: DiskView, note: 'start' | 'flushed', name: string): number | undefined {
   const entries = checkpointEntries(disk.read('', RECOVERY_POINTS) ?? new Uint8Array(0))
-  return Number(entries?.find(([topic, index]) => `${topic}-${index}` === `#start#${name}`)?.[2] ?? 0)
+  const entry = entries?.find(([topic, index]) => `${topic}-${index}` === `#${note}#${name}`)
+  return entry && Number(entry[2])
 }
 
 /** The offset from which a restart would load a partition's log. A log that was restarted at an offset has no segment below it. */

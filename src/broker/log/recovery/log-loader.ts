@@ -167,12 +167,13 @@ class LogLoader {
   }
 
   async #loadSegments(bases: readonly number[], finder: EpochFinder): Promise<void> {
-    const { isClean, startOffset } = this.#options
+    const { isClean, startOffset, notes } = this.#options
     for (const [index, base] of bases.entries()) {
       const before = this.#segments.at(-1)
       const next = bases[index + 1]
-      // A segment that ends exactly at the recovery point may have been active then, with unflushed indexes.
-      const isTrusted = isClean || (next !== undefined && next < this.#recoveryPoint)
+      // A segment that ends exactly at the recovery point may have been active then, with unflushed indexes. So may one that ends
+      // where the gap around the recovery point begins.
+      const isTrusted = isClean || (next !== undefined && next < (notes?.flushedEnd ?? this.#recoveryPoint))
       this.#hasEnded ||= before !== undefined && !this.#follows(before, base)
       if (this.#hasEnded) {
         this.#removeSegment(base)

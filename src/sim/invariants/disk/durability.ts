@@ -10,7 +10,7 @@ import { errorCode } from '../../../protocol/errors.ts'
 import { BATCH_HEADER_BYTES, batchBaseOffset } from '../../../protocol/record-batch.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
 import { firstFileFrom } from '../../facts/listing.ts'
-import { offsetCheckpointOn, restoredStart } from '../../facts/log-files.ts'
+import { noteOn, offsetCheckpointOn, restoredStart } from '../../facts/log-files.ts'
 import type { FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
 import type { Node, Replica } from '../../model/nodes/node.ts'
@@ -214,6 +214,8 @@ function checkSynced({ name: partition, node, startOffset }: Replica, disk: Disk
     if (disk.durableFile(partition, `${name}.swap`) !== undefined) continue
     // A lookup that meets a flipped entry drops it without a sync. Every lookup confirms its entry, whatever a power loss leaves.
     if (extension === 'index' && node.rot.hasHitIndex(partition, offset, 'index')) continue
+    // The recovery point may be inside a gap, which the next segment has taken over.
+    if (recoveryPoint < Infinity && segments[at + 1]?.offset === noteOn(disk, 'flushed', partition)) continue
     return `a restart would trust ${name} of ${partition} without recovery, but it is not synced`
   }
   return true

@@ -1,6 +1,6 @@
 import { RECOVERY_POINTS, START_OFFSETS } from '../../../broker/log/directory/file-names.ts'
 import { errorCode } from '../../../protocol/errors.ts'
-import { notedStart, restoredStart } from '../../facts/log-files.ts'
+import { noteOn, restoredStart } from '../../facts/log-files.ts'
 import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/node.ts'
 import { isShareStatePartition } from '../../model/queues/state-log.ts'
@@ -46,7 +46,7 @@ export const retention = guarantee('S1 retention deletes what it may', {
 
 /** After a flipped bit in the start offsets, a load has only their copy among the recovery points, if that is intact. */
 function mayFallBackTo(offset: number, { name, node }: Replica, { isExcused }: Model): boolean {
-  const isAtCopy = node.rot.isNewIn(RECOVERY_POINTS) || offset >= notedStart(node.disk(), name)
+  const isAtCopy = node.rot.isNewIn(RECOVERY_POINTS) || offset >= (noteOn(node.disk(), 'start', name) ?? 0)
   return isExcused('files with a flipped bit', node.rot.isNewIn(START_OFFSETS) && isAtCopy)
 }
 

@@ -232,6 +232,17 @@ describe('a compacted log after a kill', () => {
     expect(await damageOf(torn())).toBe(182)
   })
 
+  it('does not trust the indexes of a segment that was cut and rolled inside the gap around the recovery point', async () => {
+    const { machine, log } = await copied()
+    await machine.run(log.truncate(185))
+    const index = logFile(log.segments.at(-1)!.baseOffset).replace('.log', '.timeindex')
+    log.appendReplicated(batchOf({ values: ['a'.repeat(300)], baseOffset: 185, leaderEpoch: 0 }))
+    expect(log.segments.at(-1)!.baseOffset).toBe(182)
+    const torn = changed(filesOf(machine), index, (bytes) => bytes.subarray(0, -1))
+    const spare = await loaded(torn, 'compact')
+    expect([spare.lines, spare.log.endOffset]).toEqual([[], 186])
+  })
+
   it('has no damage if Kafka has cleaned it since the notes, and notices a loss after that gap later', async () => {
     const { machine, bases } = await copied()
     const ofKafka = new TextEncoder().encode(`0\n1\norders 0 ${bases[2]}\n`)

@@ -60,6 +60,15 @@ describe('a checkpoint', () => {
     expect(broker.violations).toEqual([expect.stringContaining('00.index of orders-0 without recovery')])
   })
 
+  test('may be inside a gap that begins at the end of a segment whose index is not synced', () => {
+    const broker = written({ 0: 2, 2: 1, 3: 1 })
+    broker.files.set('recovery-point-offset-checkpoint', Buffer.from('0\n2\norders 0 3\n#flushed#orders 0 2\n'))
+    broker.files.set(logName(orders, 0, 'index'), new Uint8Array(8))
+    broker.event({ type: 'LogFlushed', partition: orders, endOffset: 3 })
+    broker.model.applyInspection(1)
+    expect(broker.violations).toEqual([])
+  })
+
   test.each([
     ['index', []],
     ['timeindex', [expect.stringContaining('00.index of orders-0 without recovery')]],
