@@ -65,7 +65,10 @@ export class LostRecords {
 
   /** The offset at which a segment has ended before any loss. The bytes from `position` on are what is left of the lost batches. */
   trueEndOf({ endOffset, bytes }: Segment, position: number, next: number | undefined): number {
-    const wasFlushed = endOffset < this.flushedEnd || (this.#options.isClean && next !== undefined)
+    const { isClean, startOffset } = this.#options
+    // An interrupted restart of the log may have removed the segments after one whose records were all deleted.
+    const from = position < bytes ? endOffset : Math.max(endOffset, startOffset)
+    const wasFlushed = from < this.flushedEnd || (isClean && next !== undefined)
     const end = Math.max(endOffset, next ?? this.flushedEnd)
     return wasFlushed && (position < bytes || this.#isLoss(endOffset, end)) ? end : endOffset
   }

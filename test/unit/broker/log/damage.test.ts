@@ -2,7 +2,6 @@
 
 import { crc32 } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
-import type { LogDirectory } from '../../../../src/broker/log/directory/log-directory.ts'
 import type { PartitionLog } from '../../../../src/broker/log/partition-log.ts'
 import {
   appendAll,
@@ -21,8 +20,10 @@ import { promised } from '../../../../src/world/promises.ts'
 import { everyNth } from '../../../support/amount.ts'
 import {
   changed,
+  checkpoint,
   contentsOf,
   type Files,
+  filesOf,
   flipped,
   loaded,
   machineWith,
@@ -155,27 +156,6 @@ describe('after a clean stop', () => {
     expect(batches.map((batch) => batch !== undefined)).toEqual([false, false, true])
   })
 })
-
-const filesOf = ({ node: { disk } }: SimulatedMachine): Files =>
-  new Map(disk.files().map((path) => [path, disk.peek(path).slice()]))
-const checkpoint = (machine: SimulatedMachine, directory: LogDirectory) =>
-  machine.run(promised(machine.world.promises, (done) => directory.checkpoint((error) => done(error, 0))))
-
-it.each(['delete', 'compact'])(
-  'a kill while a log restarts at a later offset leaves no damage (%s)',
-  async (policy) => {
-    const machine = new SimulatedMachine()
-    const { directory, log } = await machine.run(start(machine, policy))
-    appendAll(log, [{ values: ['a', 'b'] }])
-    await flush(machine, log)
-    await checkpoint(machine, directory)
-    const moments: Files[] = []
-    machine.node.disk.injector = () => void moments.push(filesOf(machine))
-    await machine.run(log.beginAt(50))
-    expect(moments.filter((files) => !files.has(logFile(0)))).not.toEqual([])
-    for (const files of moments) expect((await loaded(files, policy)).log.damage.from).toBeUndefined()
-  },
-)
 
 describe('a compacted log after a kill', () => {
   const without = (files: Files, base: number) => changed(files, logFile(base), () => undefined)

@@ -125,3 +125,9 @@ export function changed(files: Files, path: string, change: (bytes: Uint8Array) 
 
 export const flipped = (position: number, bits: number) => (bytes: Uint8Array) =>
   bytes.with(position, bytes[position]! ^ bits)
+
+export const filesOf = ({ node: { disk } }: SimulatedMachine): Files =>
+  new Map(disk.files().map((path) => [path, disk.peek(path).slice()]))
+
+export const checkpoint = (machine: SimulatedMachine, directory: LogDirectory) =>
+  machine.run(promised(machine.world.promises, (done) => directory.checkpoint((error) => done(error, 0))))
