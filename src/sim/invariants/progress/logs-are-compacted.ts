@@ -35,6 +35,8 @@ export const logsAreCompacted = guarantee('L7 logs are compacted', {
   NodeTick: eachReplica((state, replica, model) => {
     const { name, node, log, config } = replica
     if (!hasPolicy(config, 'compact') || !node.isEnabled('log.cleaner.enable')) return undefined
+    // The cleaner stops at damage, so the wait begins after the repair.
+    if (node.rot.isInDirectoryOf(name)) return undefined
     const cleaned = state.cleanedTo.get(replica) ?? 0
     const offset = cleanableEnd(replica, node.disk(), cleaned)
     if (offset === undefined) return undefined

@@ -182,6 +182,21 @@ describe('L7: a compacted log', () => {
     expect(broker.violations[0]).toBe(expected)
   })
 
+  test('has its whole time again after a repair', () => {
+    const broker = written()
+    const { rot } = broker.model.node(1)
+    broker.files.set(logName(orders, 1), batch({ at: 1 }).with(30, 99))
+    rot.applyFlip(logName(orders, 1), 30)
+    rot.applyStart()
+    rot.applyReady()
+    broker.pass(5000)
+    broker.files.set(logName(orders, 1), batch({ at: 1 }))
+    broker.pass(1000)
+    expect(broker.violations).toEqual([])
+    broker.pass(1000)
+    expect(broker.violations[0]).toBe(expected)
+  })
+
   test('takes longer to clean while its node works', () => {
     const broker = written()
     broker.clock.apply({ node: 1, resource: 'busy', untilUs: broker.nowUs + 1_000_000 })
