@@ -148,7 +148,7 @@ export class Releases {
   /** A replicated partition loses nothing, because the loss budget leaves a complete replica. */
   #lose(replica: Replica, endOffset: number): void {
     const { log, node, endOffset: before } = replica
-    if (log === undefined || endOffset >= before || log.replicationFactor > 1) return
+    if (log === undefined || endOffset >= before || log.replicationFactor > 1 || isSpare(replica)) return
     const lost = replica.batchesFrom(endOffset)
     const ofGroups = log.name.startsWith(`${OFFSETS_TOPIC}-`)
       ? { commits: lost.flatMap(commitsIn), groups: [...new Set(lost.flatMap(groupsChangedIn))] }
@@ -251,4 +251,10 @@ export function valuesOf({ header: { timestampType }, bytes }: Batch): ReadonlyM
       decodeContent({ key, value, headers, timestampMs: timestamp, timestampType }),
     ]),
   )
+}
+
+/** Whether a reassignment has given a single replica company, and the partition does not depend on this one. */
+function isSpare({ log, node, endOffset }: Replica): boolean {
+  const { leader = -1, adding = [] } = log!.partition ?? {}
+  return (leader >= 0 && leader !== node.id) || (adding.includes(node.id) && endOffset < log!.endOffset)
 }

@@ -192,6 +192,23 @@ describe('a power loss', () => {
     ])
   })
 
+  test.each([
+    ['the new replica, while the old one leads', 2, 1, 0],
+    ['the new replica before it has caught up, while nobody leads', 2, -1, 0],
+    ['the old replica', 1, -1, 1],
+  ])('during the move of a single replica, at %s', (_, node, leader, losses) => {
+    const judge = new ReplicasJudge([1, 2])
+    judge.change({ replicas: [2, 1], addingReplicas: [2], removingReplicas: [1], isr: [1] })
+    judge.leads(1, 0)
+    judge.follows(2, 0)
+    judge.append([1, 2], { at: 0 })
+    judge.append(leader < 0 ? [1] : [1, 2], { at: 1 })
+    judge.high([1], 2)
+    if (leader < 0) judge.change({ leader, isr: [] })
+    judge.reload(node, 'power-loss', 0)
+    expect(judge.model.releases().filter(({ reason }) => reason === 'power-loss')).toHaveLength(losses)
+  })
+
   test('excuses nothing if there are other replicas: a replica that lost committed records must not lead', () => {
     const judge = replicated()
     judge.reload(2, 'power-loss', 0)
