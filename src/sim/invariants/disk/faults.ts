@@ -81,6 +81,7 @@ export const problemsHaveACause = innerCheck<Map<number, number>>('S20 problems 
   ProblemLogged(_, { node: id, cause, partition, message: line }, model) {
     const node = model.node(id)
     if (isConfirmed(node, cause) || (cause === 'corruption' && followsRot(node, partition))) return true
+    if (cause === 'loss' && hasLostRecords(node, partition)) return true
     const message = `${node.name} reports a problem that nothing has caused: ${line}`
     return partition === undefined ? message : { message, partition }
   },
@@ -93,6 +94,11 @@ function isConfirmed(node: Node, cause: Diagnosis['cause']): boolean {
   if (cause === 'configuration') return node.listsOnlyItself
   // A stop on a full disk leaves the same files as a crash.
   return cause === 'crash' && (node.wasFullSince(node.repairedUs) || !['clean', 'none'].includes(node.lastEnd))
+}
+
+/** A single replica may lose committed records in a power loss. A follower that a move is adding may have copied them. */
+function hasLostRecords({ replicas }: Node, partition = ''): boolean {
+  return replicas.get(partition)?.log?.releases.some(({ reason }) => reason === 'power-loss') === true
 }
 
 /** A follower reports the damage that its leader cannot read past. The leadership may have moved since the response. */

@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import type { Uuid } from '../../../../../src/protocol/uuid.ts'
+import { problemsHaveACause } from '../../../../../src/sim/invariants/disk/faults.ts'
+import { orders } from '../judge.ts'
 import { ReplicasJudge, replicated } from './replicas-judge.ts'
 
 describe('S2: what is committed in a partition', () => {
@@ -207,6 +209,21 @@ describe('a power loss', () => {
     if (leader < 0) judge.change({ leader, isr: [] })
     judge.reload(node, 'power-loss', 0)
     expect(judge.model.releases().filter(({ reason }) => reason === 'power-loss')).toHaveLength(losses)
+  })
+
+  test('at a single replica is a cause for the new replica of its move to report lost records', () => {
+    const judge = new ReplicasJudge([1, 2], [problemsHaveACause])
+    const report = (message: string) =>
+      judge.event(2, { type: 'ProblemLogged', cause: 'loss', partition: orders, message })
+    judge.change({ replicas: [2, 1], addingReplicas: [2], removingReplicas: [1], isr: [1] })
+    judge.leads(1, 0)
+    judge.follows(2, 0)
+    judge.append([1, 2], { at: 0 })
+    judge.high([1, 2], 1)
+    report('before')
+    judge.reload(1, 'power-loss', 0)
+    report('after')
+    expect(judge.violations).toEqual([expect.stringContaining('nothing has caused: before')])
   })
 
   test('excuses nothing if there are other replicas: a replica that lost committed records must not lead', () => {
