@@ -142,10 +142,10 @@ export const checkpointsAreTrue = innerCheck('S20 checkpoints are true', {
     'Everything that a restart would trust is durable: the segments and indexes below a recovery point, and all files after a clean shutdown. No segment is deleted, and no deletion is acknowledged, before the new log start offset is checkpointed.',
   source: 'KAFKA-10471; KAFKA-1112; durability contract',
   scope: 'node',
-  LogInspected(_, { replica, disk }) {
+  LogInspected(_, { replica, disk }, model) {
     const recoveryPoint = offsetCheckpointOn(disk, RECOVERY_POINTS).get(replica.name)
     if (replica.log === undefined || recoveryPoint === undefined || replica.isTruncated) return
-    if (recoveryPoint <= replica.flushedEnd) return checkSynced(replica, disk, recoveryPoint)
+    if (recoveryPoint <= replica.flushedEnd) return checkSynced(replica, disk, recoveryPoint, model)
     return `the recovery point of ${replica.name} is ${recoveryPoint}, but it is flushed only up to ${replica.flushedEnd}`
   },
   // Without this file, the next start would take a lost segment for a gap that compaction has left.
@@ -184,12 +184,12 @@ export const checkpointsAreTrue = innerCheck('S20 checkpoints are true', {
     if (!isFirst || replica.node.disk().durableFile('', CLEAN_SHUTDOWN_MARKER) === undefined) return
     return `${replica.name} appends, but a power loss would restore the marker of the last clean shutdown`
   },
-  BrokerStopped: eachReplica((_, replica) => {
+  BrokerStopped: eachReplica((_, replica, model) => {
     const { name, node, role, startOffset, endOffset } = replica
     if (role === 'none' || !node.hasCleanMarker) return undefined
     const start = checkpointOf(replica, START_OFFSETS)
     const end = checkpointOf(replica, RECOVERY_POINTS)
-    if (start === startOffset && end === endOffset) return checkSynced(replica, node.disk(), Infinity)
+    if (start === startOffset && end === endOffset) return checkSynced(replica, node.disk(), Infinity, model)
     return `${name} holds [${startOffset}, ${endOffset}), but a clean shutdown has checkpointed [${start}, ${end})`
   }),
 })
@@ -199,7 +199,12 @@ function checkpointOf({ node, name }: Replica, file: string): number {
 }
 
 /** A restart trusts each segment that is followed by one that begins below the recovery point. */
-function checkSynced({ name: partition, node, startOffset }: Replica, disk: DiskView, recoveryPoint: number): Outcome {
+function checkSynced(
+  { name: partition, node, startOffset }: Replica,
+  disk: DiskView,
+  recoveryPoint: number,
+  { isExcused }: Model,
+): Outcome {
   const segments = disk.numbered(partition, 'log')
   const isTrusted = (at: number): boolean => {
     const next = segments[at + 1]?.offset ?? Number.MAX_SAFE_INTEGER
@@ -213,7 +218,8 @@ function checkSynced({ name: partition, node, startOffset }: Replica, disk: Disk
     // A segment that the cleaner has just renamed is durable under its temporary name.
     if (disk.durableFile(partition, `${name}.swap`) !== undefined) continue
     // A lookup that meets a flipped entry drops it without a sync. Every lookup confirms its entry, whatever a power loss leaves.
-    if (extension === 'index' && node.rot.hasHitIndex(partition, offset, 'index')) continue
+    const wasHit = extension === 'index' && node.rot.hasHitIndex(partition, offset, 'index')
+    if (isExcused('files with a flipped bit', wasHit)) continue
     // The recovery point may be inside a gap, which the next segment has taken over.
     if (recoveryPoint < Infinity && segments[at + 1]?.offset === noteOn(disk, 'flushed', partition)) continue
     return `a restart would trust ${name} of ${partition} without recovery, but it is not synced`

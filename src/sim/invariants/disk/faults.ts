@@ -1,4 +1,5 @@
 import type { Diagnosis } from '../../../broker/observe/events.ts'
+import { releasedBy } from '../../../workloads/checker/releases.ts'
 import type { AtNode } from '../../facts/facts.ts'
 import type { Model } from '../../model/model.ts'
 import type { Node, Replica } from '../../model/nodes/node.ts'
@@ -98,7 +99,7 @@ function isConfirmed(node: Node, cause: Diagnosis['cause']): boolean {
 
 /** A single replica may lose committed records in a power loss. A follower that a move is adding may have copied them. */
 function hasLostRecords({ replicas }: Node, partition = ''): boolean {
-  return replicas.get(partition)?.log?.releases.some(({ reason }) => reason === 'power-loss') === true
+  return releasedBy(replicas.get(partition)?.log?.releases ?? [], 'power-loss').length > 0
 }
 
 /** A follower reports the damage that its leader cannot read past. The leadership may have moved since the response. */

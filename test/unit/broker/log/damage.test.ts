@@ -408,8 +408,8 @@ describe('a damaged checkpoint of the start offsets, after a deletion and a kill
 
   it('makes one of several replicas keep its records and ask for the beginning, also after a kill at any step of its start', async () => {
     const first = await restarted(true)
-    for (const files of first.moments) {
-      const { machine, log } = await loaded(files)
+    const starts = [first, ...(await Array.fromAsync(first.moments, (files) => loaded(files)))]
+    for (const { machine, log } of starts) {
       const { batches } = await contentsOf(machine, log)
       expect([log.damage.from, batches.slice(first.base)]).toEqual([0, first.later])
     }

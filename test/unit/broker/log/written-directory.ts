@@ -60,7 +60,7 @@ export async function written(stop: Stop, policy = 'delete') {
     await machine.run(promised(machine.world.promises, (done) => directory.checkpointStarts((error) => done(error, 0))))
   const { disk } = machine.node
   const paths = disk.files().filter((path) => !/^(meta\.properties|\.lock)$/.test(path))
-  return { expected, files: new Map(disk.files().map((path) => [path, disk.peek(path).slice()])), paths }
+  return { expected, files: filesOf(machine), paths }
 }
 
 export function machineWith(files: Files): SimulatedMachine {
