@@ -229,12 +229,14 @@ export type BrokerEvent =
 export interface Diagnosis {
   /**
    * `disk`: the disk is full or has failed. `crash`: the previous process did not close its logs. `corruption`: stored
-   * or received bytes were changed. `configuration`: the nodes were set up to disagree. `bug`: nothing outside the broker can
-   * explain it.
+   * or received bytes were changed. `loss`: the leader lacks committed records. `configuration`: the nodes were set up to
+   * disagree. `bug`: nothing outside the broker can explain it.
    */
   readonly cause: 'disk' | 'crash' | 'corruption' | 'loss' | 'configuration' | 'bug'
   /** The directory of the log that it concerns. */
   readonly partition?: string
+  /** The first record that is lost. */
+  readonly offset?: number
 }
 
 interface ToldRequest {

@@ -167,7 +167,7 @@ export class PartitionFollower {
     if (from < highWatermark) {
       this.#around.observer.error(
         `${partition} loses the committed records from offset ${from} to ${highWatermark - 1}, because its leader, broker ${this.leaderId}, does not have them; see "Committed records were truncated" in docs/running/recovery.md`,
-        { cause: 'loss', partition },
+        { cause: 'loss', partition, offset: from },
       )
     }
     const saveAs = from < highWatermark || (this.#isHighWatermarkOld && this.#wasLeaderAlone) ? 'stray' : undefined

@@ -198,7 +198,7 @@ function checkpointOf({ node, name }: Replica, file: string): number {
   return offsetCheckpointOn(node.disk(), file).get(name) ?? 0
 }
 
-/** A restart trusts each segment that is followed by one that begins below the recovery point. */
+/** A restart trusts each segment that is followed by one that begins below the recovery point, and below any gap around that. */
 function checkSynced(
   { name: partition, node, startOffset }: Replica,
   disk: DiskView,
@@ -208,8 +208,10 @@ function checkSynced(
   const segments = disk.numbered(partition, 'log')
   const isTrusted = (at: number): boolean => {
     const next = segments[at + 1]?.offset ?? Number.MAX_SAFE_INTEGER
+    if (next >= recoveryPoint || next <= startOffset) return false
+    if (recoveryPoint < Infinity && next >= (noteOn(disk, 'flushed', partition) ?? Infinity)) return false
     // A power loss removes a segment whose directory entry is not synced, and S1 reports the lost records.
-    return next < recoveryPoint && next > startOffset && disk.durableFile(partition, segments[at]!.name) !== undefined
+    return disk.durableFile(partition, segments[at]!.name) !== undefined
   }
   if (!segments.some((_, at) => isTrusted(at))) return undefined
   for (const { name, offset, extension } of disk.unsyncedIn(partition)) {
@@ -220,8 +222,6 @@ function checkSynced(
     // A lookup that meets a flipped entry drops it without a sync. Every lookup confirms its entry, whatever a power loss leaves.
     const wasHit = extension === 'index' && node.rot.hasHitIndex(partition, offset, 'index')
     if (isExcused('files with a flipped bit', wasHit)) continue
-    // The recovery point may be inside a gap, which the next segment has taken over.
-    if (recoveryPoint < Infinity && segments[at + 1]?.offset === noteOn(disk, 'flushed', partition)) continue
     return `a restart would trust ${name} of ${partition} without recovery, but it is not synced`
   }
   return true

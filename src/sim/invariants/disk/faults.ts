@@ -79,10 +79,10 @@ export const problemsHaveACause = innerCheck<Map<number, number>>('S20 problems 
     const hasTimedOut = node.mayHaveWaited(startedUs.get(id) ?? Infinity, timeoutUs)
     return hasTimedOut || `${node.name} halts without a cause: ${message}`
   },
-  ProblemLogged(_, { node: id, cause, partition, message: line }, model) {
+  ProblemLogged(_, { node: id, cause, partition, offset, message: line }, model) {
     const node = model.node(id)
     if (isConfirmed(node, cause) || (cause === 'corruption' && followsRot(node, partition))) return true
-    if (cause === 'loss' && hasLostRecords(node, partition)) return true
+    if (cause === 'loss' && hasLostRecords(node, partition, offset)) return true
     const message = `${node.name} reports a problem that nothing has caused: ${line}`
     return partition === undefined ? message : { message, partition }
   },
@@ -98,8 +98,9 @@ function isConfirmed(node: Node, cause: Diagnosis['cause']): boolean {
 }
 
 /** A single replica may lose committed records in a power loss. A follower that a move is adding may have copied them. */
-function hasLostRecords({ replicas }: Node, partition = ''): boolean {
-  return releasedBy(replicas.get(partition)?.log?.releases ?? [], 'power-loss').length > 0
+function hasLostRecords({ replicas }: Node, partition = '', offset = -1): boolean {
+  const losses = releasedBy(replicas.get(partition)?.log?.releases ?? [], 'power-loss')
+  return losses.some(({ fromOffset, endOffset }) => fromOffset <= offset && offset < endOffset)
 }
 
 /** A follower reports the damage that its leader cannot read past. The leadership may have moved since the response. */

@@ -35,14 +35,14 @@ export const logsAreCompacted = guarantee('L7 logs are compacted', {
   NodeTick: eachReplica((state, replica, model) => {
     const { name, node, log, config } = replica
     if (!hasPolicy(config, 'compact') || !node.isEnabled('log.cleaner.enable')) return undefined
-    // The cleaner stops at damage, so the wait begins after the repair.
-    if (node.rot.isInDirectoryOf(name)) return undefined
     const cleaned = state.cleanedTo.get(replica) ?? 0
     const offset = cleanableEnd(replica, node.disk(), cleaned)
     if (offset === undefined) return undefined
     state.limitUs = Math.max(state.limitUs, roundUsMax(node))
-    // Retention may delete each dirty segment before the cleaner looks again, so a deletion starts a new wait.
-    if (!state.waits.isOverdue(model, node, `${log!.key}/${replica.startOffset}`, state.limitUs)) return undefined
+    // Retention may delete each dirty segment before the cleaner looks again, so a deletion starts a new wait. So does a repair,
+    // because the cleaner stops at damage.
+    const condition = `${log!.key}/${replica.startOffset}/${node.rot.isInDirectoryOf(name)}`
+    if (!state.waits.isOverdue(model, node, condition, state.limitUs)) return undefined
     return { message: `${name} is compacted only up to ${cleaned}, but could be compacted up to ${offset}`, offset }
   }),
 })

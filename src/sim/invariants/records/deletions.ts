@@ -1,6 +1,6 @@
-import { RECOVERY_POINTS, START_OFFSETS } from '../../../broker/log/directory/file-names.ts'
+import { START_OFFSETS } from '../../../broker/log/directory/file-names.ts'
 import { errorCode } from '../../../protocol/errors.ts'
-import { noteOn, restoredStart } from '../../facts/log-files.ts'
+import { restoredStart } from '../../facts/log-files.ts'
 import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/node.ts'
 import { isShareStatePartition } from '../../model/queues/state-log.ts'
@@ -44,10 +44,8 @@ export const retention = guarantee('S1 retention deletes what it may', {
   },
 })
 
-/** After a flipped bit in the start offsets, a load has only their copy among the recovery points, if that is intact. */
 function mayFallBackTo(offset: number, { name, node }: Replica, { isExcused }: Model): boolean {
-  const isAtCopy = node.rot.isNewIn(RECOVERY_POINTS) || offset >= (noteOn(node.disk(), 'start', name) ?? 0)
-  return isExcused('files with a flipped bit', node.rot.isNewIn(START_OFFSETS) && isAtCopy)
+  return isExcused('files with a flipped bit', node.rot.mayFallBackTo(name, offset))
 }
 
 /** The highest log start offset that was acknowledged, for each partition and for each replica that has responded. */

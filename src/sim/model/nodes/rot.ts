@@ -3,11 +3,11 @@
  * and nothing that a client sees.
  */
 
-import { RECOVERY_POINTS } from '../../../broker/log/directory/file-names.ts'
+import { RECOVERY_POINTS, START_OFFSETS } from '../../../broker/log/directory/file-names.ts'
 import { parseOffsetFileName } from '../../../broker/log/files.ts'
 import { METADATA_PARTITION } from '../../../protocol/constants.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
-import { batchesAround } from '../../facts/log-files.ts'
+import { batchesAround, noteOn } from '../../facts/log-files.ts'
 
 interface Flip {
   /** Empty for a file at the top of the log directory. */
@@ -17,6 +17,8 @@ interface Flip {
   readonly value: number | undefined
   /** Whether the node has become ready with it. */
   isAccepted: boolean
+  /** Whether it was on the disk during a start. */
+  isMet: boolean
   /** How far the first complete start after the flip has come. */
   load: 'due' | 'running' | 'over'
 }
@@ -24,6 +26,7 @@ interface Flip {
 export class Rot {
   readonly #disk: () => DiskView
   #flips: Flip[] = []
+  #isStarting = false
 
   constructor(disk: () => DiskView) {
     this.#disk = disk
@@ -68,9 +71,18 @@ export class Rot {
     })
   }
 
-  /** Whether a bit has flipped in this file at the top of the log directory, and no start has been completed since. */
+  /** Whether the current start has met a flipped bit in this file at the top of the log directory, or the next one would. */
   isNewIn(name: string): boolean {
-    return this.#flips.some(({ directory, file, load }) => directory === '' && file === name && load !== 'over')
+    return this.#flips.some((flip) => {
+      const { directory, file, load, isMet } = flip
+      return directory === '' && file === name && load !== 'over' && (isMet || this.#isOnDisk(flip))
+    })
+  }
+
+  /** After a flipped bit in the start offsets, a load has only their copy among the recovery points, if that is intact. */
+  mayFallBackTo(log: string, startOffset: number): boolean {
+    if (!this.isNewIn(START_OFFSETS)) return false
+    return this.isNewIn(RECOVERY_POINTS) || startOffset >= (noteOn(this.#disk(), 'start', log) ?? 0)
   }
 
   /**
@@ -102,14 +114,19 @@ export class Rot {
     const directory = path.slice(0, Math.max(0, path.indexOf('/')))
     const file = path.slice(path.indexOf('/') + 1)
     const value = this.#disk().read(directory, file)?.[position]
-    this.#flips.push({ directory, file, position, value, isAccepted: false, load: 'due' })
+    this.#flips.push({ directory, file, position, value, isAccepted: false, isMet: this.#isStarting, load: 'due' })
   }
 
   applyStart(): void {
-    for (const flip of this.#flips) if (flip.load === 'due') flip.load = 'running'
+    this.#isStarting = true
+    for (const flip of this.#flips) {
+      flip.isMet ||= this.#isOnDisk(flip)
+      if (flip.load === 'due') flip.load = 'running'
+    }
   }
 
   applyReady(): void {
+    this.#isStarting = false
     for (const flip of this.#flips) {
       flip.isAccepted = true
       if (flip.load === 'running') flip.load = 'over'

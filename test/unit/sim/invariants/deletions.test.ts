@@ -1,8 +1,9 @@
 import { beforeEach, describe, expect, test } from 'vitest'
 import { apis } from '../../../../src/protocol/apis.ts'
-import { retention } from '../../../../src/sim/invariants/records/deletions.ts'
+import { deletionsLast, retention } from '../../../../src/sim/invariants/records/deletions.ts'
 import { batch, Judge, orders } from './judge.ts'
 import { TimedBroker } from './progress/timed-broker.ts'
+import { ReplicasJudge } from './replicas/replicas-judge.ts'
 
 const LAST = 'S1 deletions last'
 const ALLOWED = 'S1 retention deletes what it may'
@@ -76,6 +77,16 @@ describe('S1: a deletion of records', () => {
     expect(judge.broken).toEqual([expect.stringContaining(`${LAST}: orders-0 was loaded with log start offset 0`)])
   })
 
+  test('is not undone by a flipped bit that was overwritten before the start', () => {
+    deleted(3, 3)
+    judge.files.set('log-start-offset-checkpoint', Buffer.from('8\n1\norders 0 3\n'))
+    judge.model.node(1).rot.applyFlip('log-start-offset-checkpoint', 0)
+    judge.files.set('log-start-offset-checkpoint', Buffer.from('0\n1\norders 0 3\n'))
+    judge.restart('process-kill')
+    judge.loaded(6, { startOffset: 0 })
+    expect(judge.broken).toEqual([expect.stringContaining(`${LAST}: orders-0 was loaded with log start offset 0`)])
+  })
+
   test.each(['clean', 'process-kill', 'power-loss'] as const)('that was acknowledged is permanent (%s)', (how) => {
     deleted(3, 3)
     judge.flushed(6)
@@ -113,3 +124,28 @@ test.each([
     expect(broker.violations).toEqual(violations)
   },
 )
+
+test.each([
+  ['flipped', []],
+  ['stale', [expect.stringContaining('node 2 could be elected, and its log would start at 0 after a crash')]],
+])('a candidate must have checkpointed a deletion, unless a flipped bit hides that (%s)', (kind, violations) => {
+  const cluster = new ReplicasJudge([1, 2], [deletionsLast])
+  const file = 'log-start-offset-checkpoint'
+  const checkpoint = (node: number, offset: number) =>
+    cluster.filesOf(node).set(file, Buffer.from(`0\n1\norders 0 ${offset}\n`))
+  cluster.leads(1, 0)
+  cluster.follows(2, 0)
+  cluster.append([1, 2], { at: 0, count: 3 })
+  cluster.adopt(2, { at: 0, count: 3 })
+  cluster.high([1, 2], 3)
+  for (const node of [1, 2]) cluster.event(node, { type: 'LogStartMoved', partition: orders, startOffset: 3 })
+  checkpoint(1, 3)
+  checkpoint(2, 1)
+  cluster.model.node(2).rot.applyFlip(file, 13)
+  if (kind === 'stale') checkpoint(2, 0)
+  const topics = (partition: object) => ({
+    topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, ...partition }] }],
+  })
+  cluster.said(1, apis.deleteRecords, topics({ offset: 3 }), topics({ errorCode: 0, lowWatermark: 3 }))
+  expect(cluster.violations).toEqual(violations)
+})

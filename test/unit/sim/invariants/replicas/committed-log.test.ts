@@ -213,17 +213,20 @@ describe('a power loss', () => {
 
   test('at a single replica is a cause for the new replica of its move to report lost records', () => {
     const judge = new ReplicasJudge([1, 2], [problemsHaveACause])
-    const report = (message: string) =>
-      judge.event(2, { type: 'ProblemLogged', cause: 'loss', partition: orders, message })
+    const report = (message: string, offset: number) =>
+      judge.event(2, { type: 'ProblemLogged', cause: 'loss', partition: orders, offset, message })
     judge.change({ replicas: [2, 1], addingReplicas: [2], removingReplicas: [1], isr: [1] })
     judge.leads(1, 0)
     judge.follows(2, 0)
     judge.append([1, 2], { at: 0 })
     judge.high([1, 2], 1)
-    report('before')
+    report('before', 0)
     judge.reload(1, 'power-loss', 0)
-    report('after')
-    expect(judge.violations).toEqual([expect.stringContaining('nothing has caused: before')])
+    report('after', 0)
+    report('above', 1)
+    expect(judge.violations).toEqual(
+      ['before', 'above'].map((line) => expect.stringContaining(`nothing has caused: ${line}`)),
+    )
   })
 
   test('excuses nothing if there are other replicas: a replica that lost committed records must not lead', () => {
