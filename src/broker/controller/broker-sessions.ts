@@ -11,7 +11,7 @@ import { assert } from '../../world/assert.ts'
 interface Session {
   readonly epoch: number
   lastContactUs: number
-  /** How many of its heartbeats wait behind other work. */
+  /** How many of its heartbeats wait behind other work, or for a commit. */
   waiting: number
   /** The last metadata offset that the broker reported as applied, or −1. */
   metadataOffset: number
@@ -51,7 +51,7 @@ export class BrokerSessions {
     return true
   }
 
-  /** Extends the session of a registration whose heartbeat has arrived. Call the result when its turn has come. */
+  /** Extends the session of a registration whose heartbeat has arrived. Call the result when the wait is over. */
   noteWaiting(brokerId: number, epoch: number, nowUs: number): (() => void) | undefined {
     if (!this.renew(brokerId, epoch, nowUs)) return undefined
     const session = this.#byBroker.get(brokerId)!

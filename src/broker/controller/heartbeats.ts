@@ -76,14 +76,19 @@ function heartbeatNow(
     )
   }
   const { sessions } = controller
+  const { clock } = controller.options.world
   const standing = standingOf(controller, registration)
   const next = nextStanding(controller, registration, standing, request)
   // The broker may be unregistered by the time the response is sent.
   const isCaughtUp = currentMetadataOffset >= controller.state.registrationOffset(brokerId)
-  sessions.touch(brokerId, registration.brokerEpoch, controller.options.world.clock.monotonicUs())
+  sessions.touch(brokerId, registration.brokerEpoch, clock.monotonicUs())
   sessions.noteMetadataOffset(brokerId, currentMetadataOffset)
   controller.watchSessions()
+  // The session begins with the response. Elections or a backlog of commits may take longer than a session.
+  const endWait = sessions.noteWaiting(brokerId, registration.brokerEpoch, clock.monotonicUs())
   const answer: Decided = (refusal) => {
+    endWait?.()
+    sessions.renew(brokerId, registration.brokerEpoch, clock.monotonicUs())
     // A delayed heartbeat may have unfenced the broker since. Then its session must expire, so that it is fenced again.
     const mayStop = refusal === undefined && next === 'shutdown-now'
     if (mayStop && controller.state.staysFenced(brokerId)) sessions.end(brokerId, brokerEpoch)
@@ -128,7 +133,7 @@ function moveTo(
   if (next === standing || (next === 'shutdown-now' && state.broker(brokerId)?.fenced === true)) {
     return controller.whenCommitted(done)
   }
-  if (next === 'unfenced') return unfence(controller, state.broker(brokerId)!, done)
+  if (next === 'unfenced') return unfenceBroker(controller, brokerId, done)
   if (next !== 'controlled-shutdown') return fenceBrokers(controller, [brokerId], done)
   const { epoch } = controller
   beginControlledShutdown(controller, brokerId, (refusal) => {
@@ -136,17 +141,6 @@ function moveTo(
     if (refusal === undefined && controller.epoch === epoch && sessions.shutdownOffset(brokerId) < 0) {
       sessions.noteShutdownOffset(brokerId, controller.nextOffset - 1)
     }
-    done(refusal)
-  })
-}
-
-/** The session begins with the response. The elections may take most of a session, which would fence the broker again and again. */
-function unfence(controller: Controller, { brokerId, brokerEpoch }: BrokerImage, done: Decided): void {
-  const { sessions, options } = controller
-  const endWait = sessions.noteWaiting(brokerId, brokerEpoch, options.world.clock.monotonicUs())
-  unfenceBroker(controller, brokerId, (refusal) => {
-    endWait?.()
-    sessions.renew(brokerId, brokerEpoch, options.world.clock.monotonicUs())
     done(refusal)
   })
 }

@@ -190,6 +190,22 @@ describe('a broker that falls silent', () => {
     expect(broker(2)!.fenced).toBe(true)
   })
 
+  it('keeps its session while its heartbeat waits for the commit of other records', async () => {
+    await cluster.join(2)
+    const { disk } = cluster.machine.node
+    const { profile } = disk
+    Object.assign(disk, { profile: { ...profile, syncMinUs: 20_000_000, syncMeanUs: 20_000_000 } })
+    cluster.controller.decide([{ type: 'NoOpRecord', version: 0 }], () => undefined)
+    const sentUs = cluster.machine.world.clock.monotonicUs()
+    await cluster.heartbeat(2)
+    Object.assign(disk, { profile })
+    expect(cluster.machine.world.clock.monotonicUs()).toBeGreaterThan(sentUs + 9_000_000)
+    await cluster.advance(9000)
+    expect(broker(2)!.fenced).toBe(false)
+    await cluster.advance(1)
+    expect(broker(2)!.fenced).toBe(true)
+  })
+
   it('is unfenced by its next heartbeat, and leads the partitions that had no leader', async () => {
     await cluster.join(2)
     await cluster.create(assigned('t', [2]))
