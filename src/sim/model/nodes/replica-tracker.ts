@@ -41,10 +41,13 @@ export class ReplicaTracker {
     if (!beginsReplica && node.removed.has(name) && !node.replicas.has(name)) return
     let replica = node.replicas.get(name)
     if (replica === undefined || this.#isOfAnotherLog(replica, event)) {
-      // A crash may have interrupted the removal of a log, which then still names its epochs.
-      const removed = replica === undefined && type === 'LogLoaded' ? node.removed.get(name) : undefined
+      const removed = replica === undefined ? node.removed.get(name) : undefined
       replica = this.#create(node, name)
-      if (removed !== undefined) inheritEpochs(replica, removed)
+      // A crash may have interrupted the removal of a log, which then still has its start and names its epochs.
+      if (removed !== undefined && event.type === 'LogLoaded') {
+        replica.startOffset = event.startOffset
+        inheritEpochs(replica, removed)
+      }
     }
     const isRemoval = event.type === 'ReplicaRoleChanged' && event.role === 'none'
     const isInUse = type === 'BatchAppended' || type === 'LogBegunAnew' || type === 'ReplicaRoleChanged'
