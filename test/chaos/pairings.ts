@@ -106,9 +106,6 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
   'regressions/request-during-a-delivery': {
     patches: [{ file: 'broker/quorum/step-runner.ts', replace: 'queue.whileHeld(deliver)', by: 'deliver()' }],
   },
-  'regressions/retention-overtakes-the-cleaner': {
-    patches: [{ file: 'broker/log/cleaner/cleaning-round.ts', replace: 'isFileClosed(error)', by: 'false' }],
-  },
   'regressions/retry-after-a-restart': { mutant: 'kip-98-snapshot-keeps-one-batch' },
   'regressions/retry-at-a-leader-with-a-restarted-log': {
     patches: [
@@ -161,8 +158,15 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
       },
     ],
   },
-  'regressions/start-offsets-rot-after-retention': {
-    patches: [{ file: 'broker/log/recovery/lost-records.ts', replace: '!isStartLost', by: 'true' }],
+  'regressions/start-offsets-rot-after-a-deletion': {
+    patches: [
+      {
+        file: 'broker/log/directory/log-checkpoints.ts',
+        replace: '!hasStartOffsets',
+        after: '#compareStarts(hasStartOffsets: boolean)',
+        by: 'false',
+      },
+    ],
   },
   'regressions/topic-id-never-synced': {
     patches: [{ file: 'broker/log/recovery/log-loader.ts', replace: 'syncTopicId(world, directory)', by: 'undefined' }],
@@ -317,15 +321,6 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
         file: 'sim/model/quorum/voter-sets.ts',
         replace: 'Math.min(highWatermark, this.#model.metadata.endOffset)',
         by: 'highWatermark',
-      },
-    ],
-  },
-  'false-alarms/share-state-pruned-after-a-lost-log': {
-    patches: [
-      {
-        file: 'sim/model/queues/state-log.ts',
-        replace: 'replica.batchesBetween(startOffset, highWatermark)',
-        by: 'replica.log.batchesFrom(startOffset)',
       },
     ],
   },

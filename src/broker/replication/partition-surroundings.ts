@@ -17,10 +17,7 @@ export interface PartitionSurroundings {
   readonly sizes?: Sizes | undefined
   readonly rules: ReplicationRules
   readonly observer: Observer
-  readonly directory: Pick<
-    LogDirectory,
-    'checkpointStarts' | 'checkpointedStart' | 'hasCheckpointedStart' | 'haltUnlessFull'
-  >
+  readonly directory: Pick<LogDirectory, 'checkpointStart' | 'checkpointedStart' | 'haltUnlessFull'>
   readonly tailMemory: TailMemory
   /** How long a follower may lag, in microseconds. */
   readonly lagMaxUs: () => number

@@ -60,8 +60,7 @@ function takeStep(deletion: RecordDeletion, index: number, done: DeletionDone): 
       deletion.startMoved?.()
       return next()
     case 'checkpoint-start':
-      if (directory.hasCheckpointedStart(log)) return next()
-      return directory.checkpointStarts((error) => {
+      return directory.checkpointStart(log, (error) => {
         if (error === undefined) return next()
         directory.haltUnlessFull(error)
         done({ errorCode: errorCode.KAFKA_STORAGE_ERROR, error })

@@ -153,8 +153,11 @@ export function noteOn(disk: DiskView, note: 'start' | 'flushed', name: string):
   return entry && Number(entry[2])
 }
 
-/** The offset from which a restart would load a partition's log. A log that was restarted at an offset has no segment below it. */
-export function restoredStart(disk: DiskView, name: string): number {
-  const checkpointed = offsetCheckpointOn(disk, START_OFFSETS).get(name) ?? 0
-  return Math.max(checkpointed, disk.numbered(name, 'log')[0]?.offset ?? Infinity)
+/**
+ * The offset from which a restart would load a partition's log, by the start offsets or by their copy. A log that was restarted at an
+ * offset has no segment below it.
+ */
+export function restoredStart(disk: DiskView, name: string, isFromCopy = false): number {
+  const checkpointed = isFromCopy ? noteOn(disk, 'start', name) : offsetCheckpointOn(disk, START_OFFSETS).get(name)
+  return Math.max(checkpointed ?? 0, disk.numbered(name, 'log')[0]?.offset ?? Infinity)
 }

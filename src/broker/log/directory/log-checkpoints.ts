@@ -1,6 +1,9 @@
 /**
  * The three checkpoints from which logs are loaded: start offsets, recovery points and the cleaner's offsets. The entries of a log
  * that is not loaded yet are written back unchanged, because they must survive another crash.
+ *
+ * The logs cannot tell a deleted segment from one that a power loss has taken. So a start offset counts as checkpointed only when the
+ * recovery points have a copy of it, which stands in if the first file is damaged.
  */
 
 import { METADATA_PARTITION } from '../../../protocol/constants.ts'
@@ -11,7 +14,7 @@ import type { Observer } from '../../observe/observer.ts'
 import type { PartitionLog } from '../partition-log.ts'
 import type { LoadOptions } from '../recovery/load-options.ts'
 import { CLEANED_OFFSETS, RECOVERY_POINTS, START_OFFSETS } from './file-names.ts'
-import { allowAnyGap, noteEntries, ownerOf, parseNotes } from './log-notes.ts'
+import { allowAnyGap, noteEntries, ownerOf, parseNotes, startNoteOf } from './log-notes.ts'
 import { OffsetCheckpoint } from './offset-checkpoint.ts'
 
 /** A note with an offset below which the metadata log is committed and flushed. That log has no other entries. */
@@ -21,9 +24,9 @@ type Entries = Map<string, number>
 type Done = (error: DiskError | undefined) => void
 
 export class LogCheckpoints {
-  readonly startOffsets: OffsetCheckpoint
   /** See `COMMITTED_METADATA`. The next write includes it. */
   committedMetadataEnd = 0
+  readonly #startOffsets: OffsetCheckpoint
   readonly #recoveryPoints: OffsetCheckpoint
   readonly #cleanedOffsets: OffsetCheckpoint
   readonly #world: World
@@ -32,8 +35,10 @@ export class LogCheckpoints {
   readonly #unloaded = new Map<string, Map<OffsetCheckpoint, Entries>>()
   /** False if the directory has logs but no recovery points, as when only the partitions were copied. */
   #hasRecoveryPoints = true
-  /** Until `complete`, the notes stand in for the start offsets, whose file stays as it is. A crash then leaves the same doubt. */
+  /** Whether neither file says where the logs start. */
   #areStartsLost = false
+  /** Whether one of the two files lacks a start offset that the other one has. */
+  #doStartsDiffer = false
   #isStopping = false
 
   /** `logs` is the live map of the loaded logs. */
@@ -44,7 +49,7 @@ export class LogCheckpoints {
       const file: OffsetCheckpoint = new OffsetCheckpoint(world, observer, name, () => this.#entries(file, of))
       return file
     }
-    this.startOffsets = checkpoint(START_OFFSETS, (log) => [[log.directory, log.startToCheckpoint]])
+    this.#startOffsets = checkpoint(START_OFFSETS, (log) => [[log.directory, log.startToCheckpoint]])
     this.#recoveryPoints = checkpoint(RECOVERY_POINTS, (log) => [
       [log.directory, log.recoveryPoint],
       ...noteEntries(log, this.#isStopping),
@@ -57,21 +62,27 @@ export class LogCheckpoints {
   /** Changes nothing. @throws {DiskError} */
   async read(): Promise<void> {
     this.#hasRecoveryPoints = await this.#read(this.#recoveryPoints)
-    const hasStartOffsets = await this.#read(this.startOffsets)
-    // The start offsets are written before any notes.
-    const hasNotes = this.#recoveryPoints.wasVerified && this.#unloaded.size > 0
-    this.#areStartsLost = this.startOffsets.wasCorrupt || (!hasStartOffsets && hasNotes)
+    const { areOwn } = this
+    const hasStartOffsets = await this.#read(this.#startOffsets)
+    this.#areStartsLost = !hasStartOffsets && !areOwn
     await this.#read(this.#cleanedOffsets)
+    this.#compareStarts(hasStartOffsets)
     this.#allowForeignGaps()
   }
 
-  /** Writes the files that were lost. Call it once the logs are loaded. @throws {DiskError} */
+  #compareStarts(hasStartOffsets: boolean): void {
+    for (const [directory, ofLog] of this.#unloaded) {
+      const { startOffset, notes } = this.of(directory)
+      const copy = notes?.startOffset ?? 0
+      if (startOffset === copy) continue
+      this.#doStartsDiffer = true
+      if (!hasStartOffsets) ofLog.set(this.#startOffsets, new Map([[directory, copy]]))
+    }
+  }
+
+  /** Writes what the files lack. Call it once the logs are loaded. @throws {DiskError} */
   async complete(): Promise<void> {
-    // Without the new recovery points, segments after a deleted beginning would look like the remains of a power loss.
-    if (this.#areStartsLost || !this.#hasRecoveryPoints) await this.persist()
-    if (!this.#areStartsLost) return
-    this.#areStartsLost = false
-    await this.persist()
+    if (this.#doStartsDiffer || this.#startOffsets.wasCorrupt || !this.#hasRecoveryPoints) await this.persist()
   }
 
   /** Call it if the directory has no logs. @throws {DiskError} */
@@ -122,7 +133,7 @@ export class LogCheckpoints {
     const notes = points !== undefined && this.#recoveryPoints.wasVerified ? parseNotes(points) : undefined
     return {
       recoveryPoint: points?.get(directory) ?? (this.#hasRecoveryPoints ? 0 : undefined),
-      startOffset: (this.#areStartsLost ? notes?.startOffset : entriesIn(this.startOffsets)?.get(directory)) ?? 0,
+      startOffset: entriesIn(this.#startOffsets)?.get(directory) ?? 0,
       // The metadata log's start comes from its snapshots.
       isStartLost: this.#areStartsLost && directory !== METADATA_PARTITION,
       cleanedTo: entriesIn(this.#cleanedOffsets)?.get(directory) ?? 0,
@@ -148,24 +159,33 @@ export class LogCheckpoints {
   }
 
   /** Whether the files have the log's start offset, a recovery point of at least this offset, and a note of its gaps. */
-  covers({ directory, startOffset, mayHaveGaps }: PartitionLog, recoveryPoint: number): boolean {
+  covers(log: PartitionLog, recoveryPoint: number): boolean {
+    const { directory, startOffset, mayHaveGaps } = log
     return (
       (this.#recoveryPoints.persisted(directory) ?? 0) >= recoveryPoint &&
-      (this.startOffsets.persisted(directory) ?? 0) >= startOffset &&
+      this.startOf(log) >= startOffset &&
       (!mayHaveGaps || this.#recoveryPoints.persisted(`#gaps#${directory}`) !== undefined)
     )
   }
 
-  /** Writes all three durably. */
+  /** The log's start offset that both files have. `initial` stands for a file that this process has not written with that log. */
+  startOf({ directory }: PartitionLog, initial = 0): number {
+    const isCopied = this.#recoveryPoints.persisted(directory) !== undefined
+    const copy = isCopied ? (this.#recoveryPoints.persisted(startNoteOf(directory)) ?? 0) : initial
+    return Math.min(this.#startOffsets.persisted(directory) ?? initial, copy)
+  }
+
+  /** Writes all three durably. Start offsets come first, so that a recovery point is never below one. */
   write(done: Done): void {
-    // Start offsets come first, so that a recovery point is never below one.
-    const steps = [...(this.#areStartsLost ? [] : [this.startOffsets]), this.#recoveryPoints, this.#cleanedOffsets]
-    const next: Done = (error) => {
-      const step = error === undefined ? steps.shift() : undefined
-      if (step === undefined) done(error)
-      else step.write(next)
-    }
-    next(undefined)
+    writeInOrder([this.#startOffsets, this.#recoveryPoints, this.#cleanedOffsets], done)
+  }
+
+  /** Writes one log's start offset durably. It skips a file that has it, because a write visits all logs. */
+  writeStart(log: PartitionLog, done: Done): void {
+    const { directory } = log
+    const isNeeded = (file: OffsetCheckpoint): boolean =>
+      !file.isSettledAt(file === this.#startOffsets ? directory : startNoteOf(directory), log.startToCheckpoint)
+    writeInOrder([this.#startOffsets, this.#recoveryPoints], done, isNeeded)
   }
 
   /** Like `write`. `isStopping` means that no log will change any more. @throws {DiskError} */
@@ -185,4 +205,14 @@ export class LogCheckpoints {
       entries.set(COMMITTED_METADATA, this.committedMetadataEnd)
     return entries
   }
+}
+
+function writeInOrder(files: OffsetCheckpoint[], done: Done, isNeeded = (_: OffsetCheckpoint) => true): void {
+  const next: Done = (error) => {
+    const file = error === undefined ? files.shift() : undefined
+    if (file === undefined) done(error)
+    else if (isNeeded(file)) file.write(next)
+    else next(undefined)
+  }
+  next(undefined)
 }

@@ -337,24 +337,19 @@ export class LogDirectory {
     else this.checkpoint(done)
   }
 
-  /** Writes the log start offsets durably. */
-  checkpointStarts(done: (error: DiskError | undefined) => void): void {
-    this.#checkpoints.startOffsets.write(done)
-  }
-
-  /** Whether `checkpointStarts` has nothing to do for this log. Unlike that, it does not visit the other logs. */
-  hasCheckpointedStart(log: PartitionLog): boolean {
-    return this.#checkpoints.startOffsets.isSettledAt(log.directory, log.startToCheckpoint)
+  /** Writes a log's start offset durably. `done` may be called synchronously. */
+  checkpointStart(log: PartitionLog, done: (error: DiskError | undefined) => void): void {
+    this.#checkpoints.writeStart(log, done)
   }
 
   /** The log's persisted start offset, or `initial` if this process has not persisted one. */
-  checkpointedStart({ directory }: PartitionLog, initial = 0): number {
-    return this.#checkpoints.startOffsets.persisted(directory) ?? initial
+  checkpointedStart(log: PartitionLog, initial = 0): number {
+    return this.#checkpoints.startOf(log, initial)
   }
 
   /** Persists the start offsets, and then removes the segments below them, from `logsMax` logs in one event. */
   removeDeleted(logsMax: number): void {
-    this.#checkpoints.startOffsets.write((error) => {
+    this.checkpoint((error) => {
       if (error !== undefined) return this.haltUnlessFull(error)
       const slices = { clock: this.#options.world.clock, stepsMax: logsMax, goesOn: () => !this.#isStopping }
       inSlices(slices, this.#removeBelowStarts(), () => undefined)
@@ -363,11 +358,11 @@ export class LogDirectory {
 
   *#removeBelowStarts(): Generator<void, void> {
     try {
-      for (const [directory, log] of this.#logs) {
+      for (const log of this.#logs.values()) {
         // A start offset that has moved since the write began is not persisted yet. The producer snapshot of the first
         // remaining segment may not be durable either, if that segment was created after the last flush.
-        const start = this.#checkpoints.startOffsets.persisted(directory)
-        if (start === undefined || log.recoveryPoint < start || !log.hasRemovable) continue
+        const start = this.#checkpoints.startOf(log)
+        if (start === 0 || log.recoveryPoint < start || !log.hasRemovable) continue
         log.removeBelow(start)
         yield
       }

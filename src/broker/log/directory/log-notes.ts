@@ -21,7 +21,6 @@ import type { PartitionLog } from '../partition-log.ts'
 import type { Segment } from '../segments/segment.ts'
 
 export interface LogNotes {
-  /** At most the true one. */
   readonly startOffset: number
   readonly mayHaveGaps: boolean
   /** The size of a log with gaps at a clean shutdown, or 0. */
@@ -43,10 +42,14 @@ export function ownerOf(entry: string): string {
   return NOTE.exec(entry)?.[2] ?? entry
 }
 
+export function startNoteOf(directory: string): string {
+  return `#start#${directory}`
+}
+
 /** The entries with the notes about a log. */
 export function* noteEntries(log: PartitionLog, isStopping: boolean): Generator<[string, number], void> {
   const { directory, startToCheckpoint, segments, recoveryPoint, certainEnd, announcedRestart } = log
-  if (startToCheckpoint > 0) yield [`#start#${directory}`, startToCheckpoint]
+  if (startToCheckpoint > 0) yield [startNoteOf(directory), startToCheckpoint]
   if (announcedRestart !== undefined) yield [`#restart#${directory}`, announcedRestart]
   if (log.mayHaveGaps && log.endOffset > 0) {
     yield [`#gaps#${directory}`, isStopping ? bytesFrom(segments, log.startOffset) : 0]

@@ -88,9 +88,9 @@ export class OffsetCheckpoint {
     return this.#persistedOffsets.get(directory)
   }
 
-  /** Whether the file has this offset, and is not being replaced. */
-  isSettledAt(directory: string, offset: number): boolean {
-    return !this.#underWay && this.#written !== undefined && this.persisted(directory) === offset
+  /** Whether the file has this offset, and is not being replaced. A missing entry means 0. */
+  isSettledAt(entry: string, offset: number): boolean {
+    return !this.#underWay && this.#written !== undefined && (this.persisted(entry) ?? 0) === offset
   }
 
   write(done: Done): void {

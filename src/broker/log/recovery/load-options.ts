@@ -9,7 +9,7 @@ export interface LoadOptions
   readonly recoveryPoint: number | undefined
   /** The checkpointed start offset, or 0. */
   readonly startOffset: number
-  /** Whether the checkpoint of the start offsets is damaged or lost, so that the log may have started later. */
+  /** Whether the checkpoint of the start offsets and its copy are both damaged or lost, so that the log may have started later. */
   readonly isStartLost?: boolean
   /** The checkpointed offset up to which the log is compacted, or 0. */
   readonly cleanedTo: number

@@ -25,31 +25,20 @@ export class LostRecords {
   /**
    * The offset from which segments are loaded, or `none` if a power loss removed the first ones before they were durable. Later ones may
    * have survived, but they are not a prefix of the log. If the beginning was deleted on purpose, the start offset was checkpointed first.
-   * A log from another broker has at least a recovery point or a leader epoch at its first offset.
+   * A log from another broker has at least a recovery point or a leader epoch at its first offset. Without any checkpoint, a single
+   * replica keeps what it has.
    */
   keptFrom(firstEpochStart = 0): number | 'none' {
     const { isStartLost, isClean, isReplicated, startOffset } = this.#options
-    if (!isStartLost) return this.#beginsUnexplained(firstEpochStart) ? 'none' : startOffset
-    // An interrupted start may have added an empty segment for the loss of `atBeginning`. It would look like a torn one.
-    const [first, second = 0] = this.#files.bases
-    const mayBeAdded = isReplicated === true && !isClean && first === startOffset && second > this.flushedEnd
-    return mayBeAdded && this.#files.isEmpty(first) ? second : startOffset
+    if (isClean || (isStartLost && !isReplicated)) return startOffset
+    return (this.#files.bases[0] ?? 0) > Math.max(startOffset, this.flushedEnd, firstEpochStart) ? 'none' : startOffset
   }
 
-  #beginsUnexplained(firstEpochStart: number): boolean {
-    const { isClean, startOffset } = this.#options
-    return !isClean && (this.#files.bases[0] ?? 0) > Math.max(startOffset, this.flushedEnd, firstEpochStart)
-  }
-
-  /**
-   * A leader that began at a later offset would make its followers delete the records before that. A single replica only logs the loss.
-   * Without the start offset, deleted segments look like lost ones, so the later ones stay and the beginning counts as a loss.
-   */
+  /** A leader that began at a later offset would make its followers delete the records before that. A single replica only logs the loss. */
   atBeginning(firstEpochStart = Infinity): Damage | undefined {
     const { startOffset, notes, isClean, isReplicated, observer, directory } = this.#options
     const [firstBase = 0] = this.#files.bases
-    const wasFlushed = firstBase <= this.flushedEnd && notes !== undefined
-    if (firstBase <= startOffset || !(wasFlushed || this.#beginsUnexplained(0))) return undefined
+    if (firstBase <= startOffset || firstBase > this.flushedEnd || notes === undefined) return undefined
     // A log that restarts at a later offset drops its epochs before its start offset is checkpointed.
     if (!isClean && (firstEpochStart >= firstBase || this.#files.isEmpty(firstBase))) return undefined
     if (isReplicated === true) return unknownBatches(0, 0, startOffset, firstBase)

@@ -139,7 +139,7 @@ const OFFSET_CHECKPOINTS = [START_OFFSETS, RECOVERY_POINTS, CLEANED_OFFSETS, HIG
 
 export const checkpointsAreTrue = innerCheck('S20 checkpoints are true', {
   statement:
-    'Everything that a restart would trust is durable: the segments and indexes below a recovery point, and all files after a clean shutdown. No segment is deleted, and no deletion is acknowledged, before the new log start offset is checkpointed.',
+    'Everything that a restart would trust is durable: the segments and indexes below a recovery point, and all files after a clean shutdown. No segment is deleted, and no deletion is acknowledged, before the new log start offset and its copy are checkpointed.',
   source: 'KAFKA-10471; KAFKA-1112; durability contract',
   scope: 'node',
   LogInspected(_, { replica, disk }, model) {
@@ -163,7 +163,8 @@ export const checkpointsAreTrue = innerCheck('S20 checkpoints are true', {
   },
   SegmentDeleted(_, { replica, baseOffset: offset }) {
     if (replica.isMetadata) return
-    const checkpointed = checkpointOf(replica, START_OFFSETS)
+    const copy = noteOn(replica.node.disk(), 'start', replica.name) ?? 0
+    const checkpointed = Math.min(checkpointOf(replica, START_OFFSETS), copy)
     const message = `segment ${offset} of ${replica.name} was deleted, but the checkpoint has the log start offset ${checkpointed}`
     return checkpointed > offset || { message, offset }
   },
@@ -175,7 +176,7 @@ export const checkpointsAreTrue = innerCheck('S20 checkpoints are true', {
   RecordsDeleted(_, { replica, errorCode: code, lowWatermark: offset }) {
     const { name, node, role } = replica
     if (code !== errorCode.NONE || role !== 'leader' || node.replicas.get(name) !== replica) return
-    const restored = restoredStart(node.disk(), name)
+    const restored = Math.min(restoredStart(node.disk(), name), restoredStart(node.disk(), name, true))
     const message = `the deletion of ${name} below ${offset} was acknowledged, but a restart would load the log from ${restored}`
     return restored >= offset || { message, offset }
   },

@@ -14,7 +14,6 @@ export const logsAreCompacted = guarantee('L7 logs are compacted', {
   statement:
     'The cleaner makes progress while a log is dirtier than min.cleanable.dirty.ratio, or has a dirty segment that is older than max.compaction.lag.ms. It never runs if it is disabled.',
   source: 'Kafka documentation, min.cleanable.dirty.ratio',
-  readsFiles: true,
   scope: 'node',
   initial: () => ({ waits: new Waits(), cleanedTo: new Map<Replica, number>(), limitUs: 0 }),
   LogTruncated: ({ cleanedTo }, { replica, endOffset }) =>
@@ -41,8 +40,10 @@ export const logsAreCompacted = guarantee('L7 logs are compacted', {
     state.limitUs = Math.max(state.limitUs, roundUsMax(node))
     // Retention may delete each dirty segment before the cleaner looks again, so a deletion starts a new wait. So does a repair,
     // because the cleaner stops at damage.
-    const condition = `${log!.key}/${replica.startOffset}/${node.rot.isInDirectoryOf(name)}`
+    const isDamaged = node.rot.isUnrepairedIn(name)
+    const condition = `${log!.key}/${replica.startOffset}/${isDamaged}`
     if (!state.waits.isOverdue(model, node, condition, state.limitUs)) return undefined
+    if (model.isExcused('files with a flipped bit', isDamaged)) return undefined
     return { message: `${name} is compacted only up to ${cleaned}, but could be compacted up to ${offset}`, offset }
   }),
 })

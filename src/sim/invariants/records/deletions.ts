@@ -33,7 +33,7 @@ export const retention = guarantee('S1 retention deletes what it may', {
     const { name, startOffset: before, node } = replica
     const segment = deleted.get(replica) ?? -1
     if (offset <= segment) {
-      if (mayFallBackTo(offset, replica, model)) return void deleted.delete(replica)
+      if (model.isExcused('files with a flipped bit', node.rot.hidesStartOffsets)) return void deleted.delete(replica)
       const message = `${name} was loaded with log start offset ${offset}, although segment ${segment} was removed`
       return { message, offset }
     }
@@ -43,10 +43,6 @@ export const retention = guarantee('S1 retention deletes what it may', {
     return { message, offset }
   },
 })
-
-function mayFallBackTo(offset: number, { name, node }: Replica, { isExcused }: Model): boolean {
-  return isExcused('files with a flipped bit', node.rot.mayFallBackTo(name, offset))
-}
 
 /** The highest log start offset that was acknowledged, for each partition and for each replica that has responded. */
 type Acknowledged = Map<Replica['log'] | Replica, number>
@@ -66,8 +62,10 @@ export const deletionsLast = guarantee('S1 deletions last', {
     return { message: `${returned}, but the request was for offset ${requestedOffset}`, offset }
   },
   LogLoaded(acknowledged, { replica, startOffset: offset }, model) {
+    for (const key of replica.node.rot.hidesStartOffsets ? [replica, replica.log] : [])
+      if (model.isExcused('files with a flipped bit', offset < (acknowledged.get(key) ?? 0)))
+        acknowledged.set(key, offset)
     const least = acknowledged.get(replica) ?? 0
-    if (offset < least && mayFallBackTo(offset, replica, model)) return void acknowledged.set(replica, offset)
     const message = `${replica.name} was loaded with log start offset ${offset}, although the deletion of records below ${least} was acknowledged`
     return offset < least ? { message, offset } : least > 0 || undefined
   },
@@ -93,9 +91,10 @@ function checkCandidates(acknowledged: Acknowledged, { log, name }: Replica, { i
   return checkEach([...isr, ...elr], (id) => {
     const replica = log.replicaAt(id)
     if (replica === undefined) return undefined
-    const offset = Math.min(replica.startOffset, restoredStart(replica.node.disk(), name))
+    const { node } = replica
+    const offset = Math.min(replica.startOffset, restoredStart(node.disk(), name, node.rot.isNewIn(START_OFFSETS)))
     if (offset >= least) return true
-    const isUnreadable = replica.startOffset >= least && replica.node.rot.isNewIn(START_OFFSETS)
+    const isUnreadable = replica.startOffset >= least && node.rot.hidesStartOffsets
     if (isExcused('files with a flipped bit', isUnreadable)) return undefined
     const starts =
       replica.startOffset < least ? `starts at ${replica.startOffset}` : `would start at ${offset} after a crash`

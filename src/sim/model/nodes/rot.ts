@@ -7,7 +7,7 @@ import { RECOVERY_POINTS, START_OFFSETS } from '../../../broker/log/directory/fi
 import { parseOffsetFileName } from '../../../broker/log/files.ts'
 import { METADATA_PARTITION } from '../../../protocol/constants.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
-import { batchesAround, noteOn } from '../../facts/log-files.ts'
+import { batchesAround } from '../../facts/log-files.ts'
 
 interface Flip {
   /** Empty for a file at the top of the log directory. */
@@ -60,6 +60,11 @@ export class Rot {
     return this.#flips.some((flip) => flip.directory === log && this.#isInFiles(flip, log))
   }
 
+  /** Whether a file in a log's directory still has a flipped bit. */
+  isUnrepairedIn(log: string): boolean {
+    return this.#flips.some((flip) => flip.directory === log && this.#isOnDisk(flip))
+  }
+
   /** Like `isInFilesOf`, for a reader that needs the offsets `[from, to]`. A flip in a segment reaches only the batches next to it. */
   isAtOffsets(log: string, from: number, to: number): boolean {
     return this.#flips.some((flip) => {
@@ -79,17 +84,18 @@ export class Rot {
     })
   }
 
-  /** After a flipped bit in the start offsets, a load has only their copy among the recovery points, if that is intact. */
-  mayFallBackTo(log: string, startOffset: number): boolean {
-    if (!this.isNewIn(START_OFFSETS)) return false
-    return this.isNewIn(RECOVERY_POINTS) || startOffset >= (noteOn(this.#disk(), 'start', log) ?? 0)
+  /** Whether a start has neither the start offsets nor their copy among the recovery points. */
+  get hidesStartOffsets(): boolean {
+    return this.isNewIn(START_OFFSETS) && this.isNewIn(RECOVERY_POINTS)
   }
 
   /**
    * Whether the current start may take a flip for a torn write, and end the log at this offset. It must be the first start after the
-   * flip in that segment, or after a flip in the recovery points, which said that the segment was flushed.
+   * flip in that segment, or after a flip in the recovery points, which said that the segment was flushed. Without start offsets,
+   * removed segments look torn too.
    */
   mayLookTorn(log: string, endOffset: number): boolean {
+    if (this.hidesStartOffsets) return true
     return this.#flips.some(({ directory, file, load }) => {
       const { kind, offset = Infinity } = parseOffsetFileName(file) ?? {}
       const isInSegment = directory === log && kind === 'log' && offset <= endOffset

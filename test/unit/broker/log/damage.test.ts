@@ -373,46 +373,42 @@ describe('after a kill, an unflushed batch', () => {
   })
 })
 
-describe('a damaged checkpoint of the start offsets, after a deletion and a kill', () => {
-  /** `moments` has the files before each disk operation of the start. */
-  async function restarted(isReplicated: boolean) {
-    const { files, paths, expected } = await written('a kill')
-    const [first, second] = paths.filter((path) => path.endsWith('.log'))
-    const base = Number(/(\d+)\.log$/.exec(second!)![1])
-    const left = new Map([...files].filter(([path]) => !path.startsWith(first!.slice(0, -'log'.length))))
-    const machine = machineWith(changed(left, 'log-start-offset-checkpoint', flipped(6, 1)))
-    const moments: Files[] = []
-    machine.node.disk.injector = () => void moments.push(filesOf(machine))
-    const { log } = await machine.run(start(machine, 'delete', [], isReplicated))
-    machine.node.disk.injector = undefined
-    return {
-      machine,
-      log,
-      moments: [...moments, filesOf(machine)],
-      base,
-      later: expected.batches.slice(base - expected.startOffset),
-    }
+describe('after a deletion and a power loss that undoes the removal of the first segment', () => {
+  const BOTH = ['log-start-offset-checkpoint', 'recovery-point-offset-checkpoint']
+
+  async function deleted(damaged: readonly string[]) {
+    const { files, paths } = await written('a kill')
+    const { machine, directory, log } = await loaded(files)
+    log.moveStart(log.segments[2]!.baseOffset + 1, 'keep')
+    directory.removeDeleted(1)
+    await machine.runAll()
+    const removed = filesOf(machine)
+    const first = paths.find((path) => path.endsWith('.log'))!
+    expect(removed.has(first)).toBe(false)
+    const damage = (left: Files) => damaged.reduce((each, name) => changed(each, name, flipped(6, 1)), left)
+    const undone = new Map(removed).set(first, files.get(first)!)
+    return { removed: damage(removed), undone: damage(undone), expected: await contentsOf(machine, log) }
   }
 
-  it('brings back no deletion from before the last checkpoint', async () => {
-    const { directory, machine } = await loaded((await written('a kill')).files)
-    await checkpoint(machine, directory)
-    const { log } = await loaded(changed(filesOf(machine), 'log-start-offset-checkpoint', flipped(6, 1)))
-    expect(log.startOffset).toBe(2)
-  })
-
-  it('costs a single replica no record', async () => {
-    const { machine, log, base, later } = await restarted(false)
-    expect(await contentsOf(machine, log)).toMatchObject({ startOffset: base, batches: later })
-  })
-
-  it('makes one of several replicas keep its records and ask for the beginning, also after a kill at any step of its start', async () => {
-    const first = await restarted(true)
-    const starts = [first, ...(await Array.fromAsync(first.moments, (files) => loaded(files)))]
-    for (const { machine, log } of starts) {
-      const { batches } = await contentsOf(machine, log)
-      expect([log.damage.from, batches.slice(first.base)]).toEqual([0, first.later])
+  it.each(BOTH)('damage to %s changes no record, also after a kill at any step of the start', async (name) => {
+    const { undone, expected } = await deleted([name])
+    const machine = machineWith(undone)
+    const moments: Files[] = []
+    machine.node.disk.injector = () => void moments.push(filesOf(machine))
+    await machine.run(start(machine, 'delete'))
+    const other = BOTH.find((each) => each !== name)!
+    for (const files of [undone, ...moments, changed(filesOf(machine), other, flipped(6, 1))]) {
+      const { machine, log } = await loaded(files)
+      const { startOffset, endOffset, batches } = expected
+      expect(await contentsOf(machine, log)).toMatchObject({ startOffset, endOffset, batches })
     }
+  })
+
+  it('damage to both costs a single replica no record, if the removal has lasted', async () => {
+    const { removed, expected } = await deleted(BOTH)
+    const machine = machineWith(new Map([...removed].filter(([path]) => !path.endsWith('leader-epoch-checkpoint'))))
+    const { log } = await machine.run(start(machine, 'delete', [], false))
+    expect([log.startOffset, log.endOffset]).toEqual([expected.startOffset - 1, expected.endOffset])
   })
 })
 

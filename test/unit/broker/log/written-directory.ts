@@ -1,6 +1,7 @@
 /** A log directory that is written, changed file by file and loaded again, and what its readers get. */
 
 import { expect } from 'vitest'
+import { RECOVERY_POINTS } from '../../../../src/broker/log/directory/file-names.ts'
 import { LogDirectory } from '../../../../src/broker/log/directory/log-directory.ts'
 import type { PartitionLog } from '../../../../src/broker/log/partition-log.ts'
 import { logRules } from '../../../../src/broker/log/rules.ts'
@@ -54,13 +55,14 @@ export async function written(stop: Stop, policy = 'delete') {
   await flush(machine, log)
   log.moveStart(2)
   const expected = await contentsOf(machine, log)
-  // After the kill, the recovery point is still 0.
-  if (stop === 'a clean stop') await machine.run(directory.stop(1))
-  else
-    await machine.run(promised(machine.world.promises, (done) => directory.checkpointStarts((error) => done(error, 0))))
+  const recoveryPoints = filesOf(machine).get(RECOVERY_POINTS)!
+  await (stop === 'a clean stop' ? machine.run(directory.stop(1)) : checkpoint(machine, directory))
+  const files = new Map(filesOf(machine))
+  // The kill comes between two checkpoints, so the recovery point is still 0.
+  if (stop === 'a kill') files.set(RECOVERY_POINTS, recoveryPoints)
   const { disk } = machine.node
   const paths = disk.files().filter((path) => !/^(meta\.properties|\.lock)$/.test(path))
-  return { expected, files: filesOf(machine), paths }
+  return { expected, files, paths }
 }
 
 export function machineWith(files: Files): SimulatedMachine {

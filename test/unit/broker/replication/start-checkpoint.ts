@@ -4,7 +4,6 @@ import type { PartitionSurroundings } from '../../../../src/broker/replication/p
 
 export const directory: PartitionSurroundings['directory'] = {
   checkpointedStart: (log) => log.startOffset,
-  hasCheckpointedStart: () => true,
-  checkpointStarts: (done) => done(undefined),
+  checkpointStart: (_, done) => done(undefined),
   haltUnlessFull: () => undefined,
 }

@@ -6,6 +6,8 @@ import { TimedBroker } from './progress/timed-broker.ts'
 import { ReplicasJudge } from './replicas/replicas-judge.ts'
 
 const LAST = 'S1 deletions last'
+const STARTS = 'log-start-offset-checkpoint'
+const POINTS = 'recovery-point-offset-checkpoint'
 const ALLOWED = 'S1 retention deletes what it may'
 
 let judge: Judge
@@ -65,26 +67,21 @@ describe('S1: a deletion of records', () => {
     ])
   })
 
-  test('is undone by a flipped bit in the start offsets only as far as the recovery points lack it', () => {
+  test.each([
+    [[STARTS], false, false],
+    [[STARTS, POINTS], false, true],
+    [[STARTS, POINTS], true, false],
+  ])('is undone only by flipped bits in both checkpoints (%s, overwritten: %s)', (files, isOverwritten, isExcused) => {
     deleted(3, 3)
-    judge.files.set('recovery-point-offset-checkpoint', Buffer.from('0\n2\norders 0 2\n#start#orders 0 2\n'))
-    judge.model.node(1).rot.applyFlip('log-start-offset-checkpoint', 0)
-    judge.restart('process-kill')
-    judge.loaded(6, { startOffset: 2 })
-    expect(judge.broken).toEqual([])
+    for (const file of files) {
+      judge.files.set(file, Buffer.from('8\n0\n'))
+      judge.model.node(1).rot.applyFlip(file, 0)
+    }
+    if (isOverwritten) judge.files.set(STARTS, Buffer.from('0\n1\norders 0 3\n'))
     judge.restart('process-kill')
     judge.loaded(6, { startOffset: 0 })
-    expect(judge.broken).toEqual([expect.stringContaining(`${LAST}: orders-0 was loaded with log start offset 0`)])
-  })
-
-  test('is not undone by a flipped bit that was overwritten before the start', () => {
-    deleted(3, 3)
-    judge.files.set('log-start-offset-checkpoint', Buffer.from('8\n1\norders 0 3\n'))
-    judge.model.node(1).rot.applyFlip('log-start-offset-checkpoint', 0)
-    judge.files.set('log-start-offset-checkpoint', Buffer.from('0\n1\norders 0 3\n'))
-    judge.restart('process-kill')
-    judge.loaded(6, { startOffset: 0 })
-    expect(judge.broken).toEqual([expect.stringContaining(`${LAST}: orders-0 was loaded with log start offset 0`)])
+    const violation = expect.stringContaining(`${LAST}: orders-0 was loaded with log start offset 0`)
+    expect(judge.broken).toEqual(isExcused ? [] : [violation])
   })
 
   test.each(['clean', 'process-kill', 'power-loss'] as const)('that was acknowledged is permanent (%s)', (how) => {
@@ -126,13 +123,12 @@ test.each([
 )
 
 test.each([
-  ['flipped', []],
-  ['stale', [expect.stringContaining('node 2 could be elected, and its log would start at 0 after a crash')]],
-])('a candidate must have checkpointed a deletion, unless a flipped bit hides that (%s)', (kind, violations) => {
+  ['copied', []],
+  ['not copied', [expect.stringContaining('node 2 could be elected, and its log would start at 0 after a crash')]],
+])('a candidate whose start offsets have a flipped bit needs their copy (%s)', (kind, violations) => {
   const cluster = new ReplicasJudge([1, 2], [deletionsLast])
-  const file = 'log-start-offset-checkpoint'
   const checkpoint = (node: number, offset: number) =>
-    cluster.filesOf(node).set(file, Buffer.from(`0\n1\norders 0 ${offset}\n`))
+    cluster.filesOf(node).set(STARTS, Buffer.from(`0\n1\norders 0 ${offset}\n`))
   cluster.leads(1, 0)
   cluster.follows(2, 0)
   cluster.append([1, 2], { at: 0, count: 3 })
@@ -141,8 +137,8 @@ test.each([
   for (const node of [1, 2]) cluster.event(node, { type: 'LogStartMoved', partition: orders, startOffset: 3 })
   checkpoint(1, 3)
   checkpoint(2, 1)
-  cluster.model.node(2).rot.applyFlip(file, 13)
-  if (kind === 'stale') checkpoint(2, 0)
+  cluster.model.node(2).rot.applyFlip(STARTS, 13)
+  if (kind === 'copied') cluster.filesOf(2).set(POINTS, Buffer.from('0\n2\norders 0 3\n#start#orders 0 3\n'))
   const topics = (partition: object) => ({
     topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, ...partition }] }],
   })

@@ -346,19 +346,21 @@ describe('S1: retention', () => {
     ])
   })
 
-  test('falls back to its copy among the recovery points after a flipped bit, and no further', () => {
-    const reloaded = (startOffset: number) => {
+  test('is forgotten only after flipped bits in both checkpoints', () => {
+    const reloaded = (...flipped: string[]) => {
       const judge = written()
       judge.retention = { retentionMs: 0, retentionBytes: -1 }
       moved(judge, 3)
       judge.event({ type: 'SegmentDeleted', partition: orders, baseOffset: 2 })
-      judge.files.set('recovery-point-offset-checkpoint', Buffer.from('0\n2\norders 0 2\n#start#orders 0 2\n'))
-      judge.model.node(1).rot.applyFlip('log-start-offset-checkpoint', 0)
+      for (const name of flipped) judge.model.node(1).rot.applyFlip(`${name}-offset-checkpoint`, 0)
       judge.restart('process-kill')
-      judge.loaded(6, { startOffset })
+      judge.loaded(6)
       return judge.broken
     }
-    expect([reloaded(2), reloaded(0)]).toEqual([[], [expect.stringContaining('although segment 2 was removed')]])
+    expect([reloaded('log-start', 'recovery-point'), reloaded('log-start')]).toEqual([
+      [],
+      [expect.stringContaining('although segment 2 was removed')],
+    ])
   })
 
   test.each([true, false])('may be undone by a stop on a full disk, unless it wrote its marker: %s', (hasMarker) => {

@@ -245,7 +245,7 @@ describe('checkpoints', () => {
         loaded = await next.load('orders-0', config)
       }),
     )
-    next.checkpointStarts(() => undefined)
+    next.checkpointStart(loaded!, () => undefined)
     await machine.runAll()
     expect(next.checkpointedStart(loaded!)).toBe(2)
   })

@@ -99,19 +99,28 @@ describe('a checkpoint', () => {
     expect(broker.violations.slice(0, 1)).toEqual(violations)
   })
 
-  test('has the log start offset before a segment is deleted', () => {
+  function withStart(offset: number, copy: number) {
     const broker = written({})
-    broker.files.set('log-start-offset-checkpoint', checkpoint(2))
+    broker.files.set('log-start-offset-checkpoint', checkpoint(offset))
+    broker.files.set('recovery-point-offset-checkpoint', Buffer.from(`0\n1\n#start#orders 0 ${copy}\n`))
+    return broker
+  }
+
+  test.each([
+    [2, 3],
+    [3, 2],
+  ])('has the log start offset and its copy before a segment is deleted (%i, %i)', (offset, copy) => {
+    const broker = withStart(offset, copy)
     for (const baseOffset of [0, 2]) broker.event({ type: 'SegmentDeleted', partition: orders, baseOffset })
     expect(broker.violations).toEqual([expect.stringContaining('segment 2 of orders-0 was deleted')])
   })
 
   test.each([
-    [2, []],
-    [1, [expect.stringContaining('below 2 was acknowledged, but a restart would load the log from 1')]],
-  ])('has the log start offset before a deletion is acknowledged (%i)', (checkpointed, violations) => {
-    const broker = written({})
-    broker.files.set('log-start-offset-checkpoint', checkpoint(checkpointed))
+    [2, 2, []],
+    [1, 2, [expect.stringContaining('below 2 was acknowledged, but a restart would load the log from 1')]],
+    [2, 1, [expect.stringContaining('below 2 was acknowledged, but a restart would load the log from 1')]],
+  ])('has the log start offset and its copy before a deletion is acknowledged (%i, %i)', (offset, copy, violations) => {
+    const broker = withStart(offset, copy)
     const topics = (partition: object) => ({
       topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, ...partition }] }],
     })

@@ -187,8 +187,6 @@ describe('L7: a compacted log', () => {
     const { rot } = broker.model.node(1)
     broker.files.set(logName(orders, 1), batch({ at: 1 }).with(30, 99))
     rot.applyFlip(logName(orders, 1), 30)
-    rot.applyStart()
-    rot.applyReady()
     broker.pass(5000)
     broker.files.set(logName(orders, 1), batch({ at: 1 }))
     broker.pass(1000)

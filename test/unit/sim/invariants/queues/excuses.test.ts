@@ -288,3 +288,10 @@ test.each([
   Object.assign(loaded.replica, { highWatermark: 3 })
   expect(loaded.transactionOf(loaded.replica.batchAt(2)!)).toBe(state)
 })
+
+test('a leader that has lost the committed states may prune by the snapshots that it has stored at their offsets', () => {
+  const scene = new Scene().store(0, 'lost').store(0)
+  scene.trace(1, { type: 'LogTruncated', partition: STATES, endOffset: 0 })
+  const replica = scene.store(0).store(1).model.node(1).replicas.get(STATES)!
+  expect([1, 2].map((offset) => scene.model.deletionReasons.of(replica, offset))).toEqual(['delete-records', undefined])
+})
