@@ -10,6 +10,7 @@ import { decodeResponse } from '../../../protocol/headers.ts'
 import type { DescribeConfigsResponse } from '../../../protocol/messages/32-describe-configs.ts'
 import type { IncrementalAlterConfigsRequest } from '../../../protocol/messages/44-incremental-alter-configs.ts'
 import { codesIf } from '../../model/error-codes.ts'
+import type { PastState } from '../../model/metadata/metadata-history.ts'
 import { checkEach, type Outcome, protocolRule } from '../invariant.ts'
 import { checkCode } from './codes.ts'
 
@@ -66,8 +67,8 @@ function checkLevels(levels: Levels, { results }: DescribeConfigsResponse): Outc
   })
 }
 
-/** The errors that each request must get. They follow from the image at its arrival, because a later one has its own value. */
-type Expected = WeakMap<object, readonly number[]>
+/** For each request: whether it fits the image at its arrival, and each later state. */
+type Expected = WeakMap<object, () => readonly boolean[]>
 
 export const threadCounts = protocolRule<Expected>('S32 a broker validates its own settings', {
   statement:
@@ -82,17 +83,21 @@ export const threadCounts = protocolRule<Expected>('S32 a broker validates its o
     const isOwn = resource?.resourceType === CONFIG_RESOURCE.broker && resource.resourceName === String(node)
     if (!isOwn || !THREAD_COUNTS.includes(name) || configOperation !== CONFIG_OPERATION.set) return
     const { imageEnd, options } = model.node(node)
-    const [state] = model.metadataHistory.since(imageEnd)
-    const [own, ofCluster] = [String(node), ''].map((each) => state?.configsOf(each, CONFIG_RESOURCE.broker).get(name))
-    const count = Number(own ?? ofCluster ?? options.settings[name] ?? catalogSetting(name)!.default)
-    const fits = Number(value) >= Math.max(1, count >> 1) && Number(value) <= 2 * count
-    expected.set(request, codesIf({ INVALID_REQUEST: !fits }))
+    const fits = (state: PastState): boolean => {
+      const [own, ofCluster] = [String(node), ''].map((each) => state.configsOf(each, CONFIG_RESOURCE.broker).get(name))
+      const count = Number(own ?? ofCluster ?? options.settings[name] ?? catalogSetting(name)!.default)
+      return Number(value) >= Math.max(1, count >> 1) && Number(value) <= 2 * count
+    }
+    expected.set(request, () => model.metadataHistory.since(imageEnd).map(fits))
   },
   RequestAnswered(expected, { request, response }) {
     if (!request || !response || !expected.has(request)) return undefined
     const frame = joined(response as readonly Uint8Array[]).subarray(LENGTH_BYTES)
     const code = decodeResponse(apis.incrementalAlterConfigs, request.version, frame).body.responses[0]?.errorCode
     if (code !== errorCode.NONE && code !== errorCode.INVALID_REQUEST) return undefined
-    return checkCode(`the change ${JSON.stringify(request.body)}`, code, expected.get(request)!)
+    const [fitsAtArrival, ...later] = expected.get(request)!()
+    // A node that becomes the active controller validates the request again when it forwards it to itself.
+    if (code === errorCode.INVALID_REQUEST && later.includes(false)) return true
+    return checkCode(`the change ${JSON.stringify(request.body)}`, code, codesIf({ INVALID_REQUEST: !fitsAtArrival }))
   },
 })
