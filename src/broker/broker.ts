@@ -319,6 +319,7 @@ export class Broker {
       quorumPeers,
       peers,
       slowPeers,
+      sessionPeers,
       replicaPeers,
       quorum,
     } = this.#parts
@@ -347,7 +348,7 @@ export class Broker {
     channel.close()
     this.monitored?.brokers.close()
     quorumPeers.close()
-    for (const connections of [peers, slowPeers, ...replicaPeers]) connections.close()
+    for (const connections of [peers, slowPeers, sessionPeers, ...replicaPeers]) connections.close()
     await this.#directory.stop(lifecycle.epoch)
     if (world.checksState) for (const part of this.#runningParts()) part.checkStopped()
     observer.tell({ type: 'BrokerStopped' })

@@ -76,6 +76,8 @@ export interface Parts extends Services {
   readonly peers: Peers
   /** The connections for slow requests to the active controller. */
   readonly slowPeers: Peers
+  /** The connections for registrations and heartbeats. */
+  readonly sessionPeers: Peers
   /** The connections of the replica fetchers. */
   readonly replicaPeers: readonly Peers[]
 }
@@ -95,6 +97,7 @@ export function makeParts(options: PartsOptions): Parts {
   const quorumPeers = new Peers({ traffic: counters?.quorum.channel, ...poolSettings(options, 'toControllers') })
   const peers = new Peers(poolSettings(options, 'toControllers'))
   const slowPeers = new Peers(poolSettings(options, 'toControllers'))
+  const sessionPeers = new Peers(poolSettings(options, 'toControllers'))
   const about = poolSettings(options, 'toBrokers')
   // When the broker is traced, overwrite returned buffers to expose use-after-release bugs.
   const idleBytesMax = world.sizes?.idleBufferBytes ?? IDLE_BUFFER_BYTES_MAX
@@ -119,6 +122,7 @@ export function makeParts(options: PartsOptions): Parts {
     quorumPeers,
     peers,
     slowPeers,
+    sessionPeers,
     logDirectoryPath,
     beforeApply,
     intercept,
@@ -141,7 +145,7 @@ export function makeParts(options: PartsOptions): Parts {
       traffic: counters?.traffic,
       interBrokerListener: place.listeners.interBroker,
     }),
-    channel: controllerChannelOf(options, { quorum, voters, peers, slowPeers }, () => parts),
+    channel: controllerChannelOf(options, { quorum, voters, peers, slowPeers, sessionPeers }, () => parts),
     authorizer: authorizerOf(options, image),
     producerIds: new ProducerIds((done) => allocate(parts, done)),
     unserved: new Unserved(new Complaints(world.clock, observer.named('handlers'), 'clients')),
@@ -197,7 +201,13 @@ export function controllerOf(
 
 export function controllerChannelOf(
   { world, settings, place }: PartsOptions,
-  { quorum, voters, peers, slowPeers }: Pick<Parts, 'quorum' | 'voters' | 'peers' | 'slowPeers'>,
+  {
+    quorum,
+    voters,
+    peers,
+    slowPeers,
+    sessionPeers,
+  }: Pick<Parts, 'quorum' | 'voters' | 'peers' | 'slowPeers' | 'sessionPeers'>,
   parts: () => Parts,
 ): ControllerChannel {
   return new ControllerChannel({
@@ -206,6 +216,7 @@ export function controllerChannelOf(
     quorum,
     peers,
     slowPeers,
+    sessionPeers,
     attemptMs: settings.value('internal.controller.attempt.timeout.ms'),
     addressOf: (id) => voters.addressOf(id),
     callLocally: localCalls(parts, controllerHandlers, controllerListenerNames(settings)[0]!),

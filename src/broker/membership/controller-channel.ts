@@ -6,7 +6,8 @@
  * in Kafka, a request without a response is resent although it may have taken effect, so callers must allow for that.
  *
  * A client's request can be slow work for the controller. If it is large or outlasts an attempt, it moves to a connection of its own and
- * waits there. More copies would overload the controller, and hold up the heartbeats behind them.
+ * waits there. More copies would overload the controller, and hold up the requests behind them. Registrations and heartbeats have a third
+ * connection, because a broker is fenced if they wait behind a slow commit.
  * Source: Kafka's `NodeToControllerChannelManager`.
  */
 
@@ -34,6 +35,8 @@ export interface ControllerChannelOptions {
   readonly peers: Peers
   /** The connections for forwarded requests that have outlasted an attempt. */
   readonly slowPeers: Peers
+  /** The connections for a broker's registration and heartbeats. */
+  readonly sessionPeers: Peers
   /** The timeout of one attempt, unless the leader changes first. */
   readonly attemptMs: number
   readonly callLocally: CallLocally
@@ -69,13 +72,15 @@ export class ControllerChannel {
     timeoutMs: number,
     done: (response: Decoded<Response> | undefined, attempts: number) => void,
   ): void {
-    const { world, peers, slowPeers, attemptMs } = this.#options
+    const { world, slowPeers, sessionPeers, attemptMs } = this.#options
+    const isOfSession = api.key === apis.brokerHeartbeat.key || api.key === apis.brokerRegistration.key
+    const peers = isOfSession ? sessionPeers : this.#options.peers
     const { clock } = world
     const untilUs = clock.monotonicUs() + timeoutMs * 1000
     let attempts = 0
     const forwardedBytes = (body as { readonly requestData?: Uint8Array }).requestData?.length ?? 0
     let isSlow = forwardedBytes > QUICK_BYTES_MAX
-    // Summed, because the timeout of a heartbeat on the same connection can end each attempt just before its own.
+    // Summed, because the timeout of another request on the same connection can end each attempt just before its own.
     let unansweredUs = 0
     this.#pending++
     const finish = (response: Decoded<Response> | undefined): void => {

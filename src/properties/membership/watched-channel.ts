@@ -18,6 +18,8 @@ const RETRY = pauseRange(RETRY_US)
 /** A larger forwarded request has a connection of its own from the start. */
 export const QUICK_BYTES_MAX = 2048
 
+type Connection = 'shared' | 'slow' | 'session'
+
 interface Request {
   readonly api: Api
   readonly untilUs: number
@@ -50,7 +52,7 @@ export class WatchedChannel {
   #closedUs = Infinity
 
   constructor(world: World & { readonly clock: ManualClock }, context: Context) {
-    const peers = (isSlow: boolean) =>
+    const peers = (connection: Connection) =>
       ({
         request: ({ port }, _api, body, timeoutMs, done) => {
           const attempt = this.#attempt(port, body(0), (response, sent) => {
@@ -58,7 +60,7 @@ export class WatchedChannel {
             done((response ? undefined : { sent }) as never, response as never)
           })
           const timer = world.clock.setTimer(timeoutMs * 1000, () => attempt.end(undefined))
-          this.#checkConnection(attempt, isSlow, timeoutMs)
+          this.#checkConnection(attempt, connection, timeoutMs)
         },
       }) as Peers
     this.#clock = world.clock
@@ -66,8 +68,9 @@ export class WatchedChannel {
     this.#channel = new ControllerChannel({
       world,
       nodeId: NODE,
-      peers: peers(false),
-      slowPeers: peers(true),
+      peers: peers('shared'),
+      slowPeers: peers('slow'),
+      sessionPeers: peers('session'),
       attemptMs: ATTEMPT_MS,
       quorum: { leader: this.#leader, listen: (listener) => this.#listeners.push(listener) },
       addressOf: (id) => (id < 0 ? undefined : { host: 'controller', port: id }),
@@ -161,16 +164,18 @@ export class WatchedChannel {
     return attempt
   }
 
-  #checkConnection({ api, body, to }: Attempt, isSlow: boolean, timeoutMs: number): void {
+  #checkConnection({ api, body, to }: Attempt, connection: Connection, timeoutMs: number): void {
     const { untilUs, unansweredUs } = lookUp(this.#requests, body)
     const { requestData } = body as { readonly requestData?: Uint8Array }
     const isLong =
       requestData !== undefined && (requestData.length > QUICK_BYTES_MAX || unansweredUs >= ATTEMPT_MS * 1000)
     const dueMs = Math.min((untilUs - this.#clock.nowUs) / 1000, isLong ? Infinity : ATTEMPT_MS)
-    ensure(isSlow === isLong && to !== NODE, `a ${api.name} uses the wrong connection`)
+    const isOfSession = api.name === 'BrokerHeartbeat' || api.name === 'BrokerRegistration'
+    const expected = isLong ? 'slow' : isOfSession ? 'session' : 'shared'
+    ensure(connection === expected && to !== NODE, `a ${api.name} uses the wrong connection`)
     const isInRange = timeoutMs <= dueMs && timeoutMs >= dueMs * (isLong ? 1 : NEEDLESS_BELOW)
     ensure(isInRange, `an attempt of ${api.name} has ${timeoutMs} ms instead of ${dueMs}`)
-    if (isSlow) this.#context.reach('slow-connection')
+    if (isLong) this.#context.reach('slow-connection')
   }
 
   #ended(request: Request, response: { readonly errorCode: number } | undefined, wasSent: boolean): void {

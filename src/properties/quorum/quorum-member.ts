@@ -62,7 +62,12 @@ export class QuorumMember {
   private constructor(parts: Parts & PartsOptions, machine: SimWorld, links: Links) {
     const { world, observer, rules, nodeId, beforeApply } = parts
     const peers = links.peersOf(nodeId, world)
-    Object.assign(parts, quorumOf(parts, peers, undefined), { peers, slowPeers: peers, image: new MetadataImage() })
+    Object.assign(parts, quorumOf(parts, peers, undefined), {
+      peers,
+      slowPeers: peers,
+      sessionPeers: peers,
+      image: new MetadataImage(),
+    })
     const { quorum, image } = parts
     const controller = controllerOf(parts, quorum, undefined)
     Object.assign(parts, { controller, channel: controllerChannelOf(parts, parts, () => parts) })

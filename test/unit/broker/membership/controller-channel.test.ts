@@ -8,7 +8,7 @@ import type { Peers } from '../../../../src/wire/peers.ts'
 
 interface Asked {
   readonly host: string
-  readonly isOnSlowConnection: boolean
+  readonly connection: string
   readonly answer: (response: object | undefined) => void
 }
 
@@ -25,7 +25,7 @@ beforeEach(() => {
   listeners = []
   quorum = { leader: { leaderId: 1, epoch: 1 }, listen: (listener) => void listeners.push(listener) }
   const requestOn =
-    (isOnSlowConnection: boolean) =>
+    (connection: string) =>
     ({ host }: { host: string }, _api: unknown, _body: unknown, timeoutMs: number, done: unknown) => {
       const answer = done as (error: undefined, response: object | undefined) => void
       const timer = machine.world.clock.setTimer(timeoutMs * 1000, () => answer(undefined, undefined))
@@ -33,14 +33,15 @@ beforeEach(() => {
         timer.cancel()
         answer(undefined, response)
       }
-      asked.push({ host, isOnSlowConnection, answer: answered })
+      asked.push({ host, connection, answer: answered })
     }
   channel = new ControllerChannel({
     world: machine.world,
     nodeId: 9,
     quorum,
-    peers: { request: requestOn(false) } as unknown as Peers,
-    slowPeers: { request: requestOn(true) } as unknown as Peers,
+    peers: { request: requestOn('shared') } as unknown as Peers,
+    slowPeers: { request: requestOn('slow') } as unknown as Peers,
+    sessionPeers: { request: requestOn('session') } as unknown as Peers,
     attemptMs: 5000,
     addressOf: (id) => (id < 0 ? undefined : { host: `node-${id}`, port: 9093 }),
     callLocally: () => undefined,
@@ -98,18 +99,18 @@ describe('a request to the active controller', () => {
     expect(counts).toEqual([2])
   })
 
-  it('that is forwarded and slow is sent only once more, on a connection that heartbeats do not use', async () => {
+  it('that is forwarded and slow is sent only once more, on a connection of its own', async () => {
     const body = { requestData: new Uint8Array(), requestPrincipal: null, clientHostAddress: new Uint8Array() }
     const answers: (number | undefined)[] = []
     channel.request(apis.envelope, body, 30_000, (response) => answers.push(response?.errorCode))
     asked[0]!.answer({ errorCode: errorCode.NOT_CONTROLLER })
     await pass(25_000)
-    expect(asked.map(({ isOnSlowConnection }) => isOnSlowConnection)).toEqual([false, false, true])
+    expect(asked.map(({ connection }) => connection)).toEqual(['shared', 'shared', 'slow'])
     asked[2]!.answer({ errorCode: errorCode.NONE })
     expect(answers).toEqual([errorCode.NONE])
   })
 
-  it('that is forwarded moves to that connection too if heartbeats close the shared one just before each timeout', async () => {
+  it('that is forwarded moves to that connection too if other requests close the shared one just before each timeout', async () => {
     const body = { requestData: new Uint8Array(), requestPrincipal: null, clientHostAddress: new Uint8Array() }
     channel.request(apis.envelope, body, 30_000, () => undefined)
     for (const index of [0, 1]) {
@@ -117,14 +118,21 @@ describe('a request to the active controller', () => {
       asked[index]!.answer(undefined)
     }
     await pass(15_000)
-    expect(asked.map(({ isOnSlowConnection }) => isOnSlowConnection)).toEqual([false, false, true])
+    expect(asked.map(({ connection }) => connection)).toEqual(['shared', 'shared', 'slow'])
   })
 
-  it('that is forwarded and large never uses the connection of heartbeats', async () => {
+  it('that is forwarded and large never uses the shared connection', async () => {
     const body = { requestData: new Uint8Array(5000), requestPrincipal: null, clientHostAddress: new Uint8Array() }
     channel.request(apis.envelope, body, 30_000, () => undefined)
     await pass(25_000)
-    expect(asked.map(({ isOnSlowConnection }) => isOnSlowConnection)).toEqual([true])
+    expect(asked.map(({ connection }) => connection)).toEqual(['slow'])
+  })
+
+  it('that keeps a session alive waits behind no other', () => {
+    ask()
+    const body = { brokerId: 9, brokerEpoch: 1, currentMetadataOffset: 1, wantFence: false, wantShutDown: false }
+    channel.request(apis.brokerHeartbeat, body, 9000, () => undefined)
+    expect(asked.map(({ connection }) => connection)).toEqual(['shared', 'session'])
   })
 
   it('waits for its answer if the same node leads in a later epoch', async () => {
