@@ -18,15 +18,6 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
       },
     ],
   },
-  'regressions/fenced-while-a-join-waits-for-metadata': {
-    patches: [
-      {
-        file: 'client/group/classic-membership.ts',
-        replace: "this.#state === 'awaiting-topics' && outsideCodes.has(code)",
-        by: 'false',
-      },
-    ],
-  },
   'regressions/generations-on-a-full-disk': {
     patches: [
       {
@@ -170,15 +161,6 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
   },
   'regressions/topic-id-never-synced': {
     patches: [{ file: 'broker/log/recovery/log-loader.ts', replace: 'syncTopicId(world, directory)', by: 'undefined' }],
-  },
-  'false-alarms/controller-works-for-a-tenant': {
-    patches: [
-      {
-        file: 'sim/model/model.ts',
-        replace: 'this.controllers.termAt(node)?.noteWork(event.request)',
-        by: 'undefined',
-      },
-    ],
   },
   'false-alarms/controller-works-off-a-backlog': {
     patches: [{ file: 'sim/run/spins.ts', replace: 'hadResponded && responds', by: 'false' }],

@@ -6,14 +6,18 @@ import { SimulatedMachine } from '../../../../src/properties/fixtures/simulated-
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 
-/** A follower of generation 2, with the member id "current". */
-function joinedMember() {
+/** A follower of generation 2, with the member id "current". Only the first refresh of its metadata ends. */
+function joinedMember(selection: object = { topics: ['orders'] }) {
   const clock = { monotonicUs: () => 0, setTimer: () => ({ cancel: () => undefined }) }
-  const services = { world: { clock }, metadata: {}, rules: {}, settings: { defaultApiTimeoutMs: 1000 } }
+  let refreshes = 0
+  const refresher = { refresh: (done: () => void) => refreshes++ === 0 && done() }
+  const world = { clock, patterns: new SimulatedMachine().world.patterns }
+  const metadata = { listed: ['orders'], wantAll: () => undefined }
+  const services = { world, metadata, refresher, rules: {}, settings: { defaultApiTimeoutMs: 1000 } }
   const joined = { errorCode: errorCode.NONE, memberId: 'current', generationId: 2, leader: 'other', members: [] }
   const responses: object[] = [joined, { errorCode: errorCode.NONE, assignment: assignmentOf([]) }]
   const calls = { call: (_: unknown, done: (...result: unknown[]) => void) => done(undefined, responses.shift()) }
-  const settings = groupSettings({ groupId: 'billing', topics: ['orders'] })
+  const settings = groupSettings({ groupId: 'billing', ...selection })
   const member = new ClassicMembership(services as never, calls as never, settings, () => undefined)
   member.join(() => undefined)
   return member
@@ -27,6 +31,13 @@ test.each([
   const member = joinedMember()
   member.committed(errorCode.UNKNOWN_MEMBER_ID, sender, () => undefined)
   expect(member.isLost).toBe(isLost)
+})
+
+test('a refused commit removes a member that waits for the topics of its pattern before it rejoins', () => {
+  const member = joinedMember({ pattern: 'orders.*' })
+  member.join(() => undefined)
+  member.committed(errorCode.UNKNOWN_MEMBER_ID, { memberId: 'current', generation: 2 }, () => undefined)
+  expect(member.isLost).toBe(true)
 })
 
 test('a member that has left does not retry its JoinGroup, because the group would wait for it', async () => {
