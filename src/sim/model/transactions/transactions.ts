@@ -103,9 +103,11 @@ export class Transactions {
   /** Whether a transaction that no coordinator will end may keep readers of committed records from this offset. */
   mayHangAt(log: PartitionLog | undefined, offset: number): boolean {
     const producers = log?.replicaAt(log.partition?.leader ?? -1)?.producers.values() ?? []
+    // Only a batch that was not verified can have a producer id that no transactional id has.
+    const isUnverified = (last: BatchHeader): boolean =>
+      !this.#owners.has(last.producerId) || this.placementOf(log, last)?.isUnverified === true
     const isHanging = [...producers].some(
-      ({ openTransaction, last }) =>
-        (openTransaction?.firstOffset ?? Infinity) <= offset && this.placementOf(log, last)?.isUnverified === true,
+      ({ openTransaction, last }) => (openTransaction?.firstOffset ?? Infinity) <= offset && isUnverified(last),
     )
     return this.#model.isExcused('a share group at a hanging transaction', isHanging)
   }

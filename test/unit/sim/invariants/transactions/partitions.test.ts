@@ -187,6 +187,8 @@ describe('orphans', () => {
     expect(hangsAt(stray(unverified).mark('ABORT'))).toEqual([])
     expect(hangsAt(stray())).toEqual([])
     expect(hangsAt(opened(unverified))).toEqual([])
+    const ofStranger = batch({ at: 0, producer: 1_000_007, isTransactional: true })
+    expect(hangsAt(opened(unverified).append('orders-0', ofStranger))).toEqual([1, 2, 3])
   })
 
   test('without verification, a late batch of the old protocol is excused', () => {
