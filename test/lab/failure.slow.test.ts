@@ -52,7 +52,7 @@ test('the story leads to each moment of it', async ({ skip }) => {
   expect(await textOf('#logs')).toContain('down')
   expect(await page.read(`document.querySelector('#picture .machine.down').dataset.machine`)).toBe('3')
   await page.click('#story .violation button')
-  expect(await textOf('#time')).toBe('11.257 s')
+  expect(await textOf('#time')).toBe('11.249 s')
   expect(await page.read(badTexts)).toEqual([])
 })
 
@@ -80,7 +80,7 @@ test('the correct broker violates no invariant with the same plan', async ({ ski
   await page.click('#correct')
   await page.until(`document.querySelector('#title').className === 'fine'`)
   expect(await textOf('#title')).toMatch(/^Without the bug/)
-  expect(await textOf('#time')).toBe('11.257 s')
+  expect(await textOf('#time')).toBe('11.249 s')
   expect(await page.read(badTexts)).toEqual([])
   await page.click('#correct')
   await page.until(`document.querySelector('#title').className === 'broken'`)

@@ -19,7 +19,7 @@ export const votes: RuleKind = {
     'A voter grants its vote if the candidate’s log is at least as up to date as its own. The higher last epoch wins, and the length decides only between equal epochs (Raft §5.4.1).',
     '투표자는 후보의 로그가 자기 로그보다 뒤처지지 않았을 때 표를 줍니다. 마지막 에포크가 높은 쪽이 앞선 것이고, 길이는 에포크가 같을 때만 비교합니다(Raft §5.4.1).',
   ),
-  scene: 'lesson=quorum&cut=4:5@3000&kill=5@8000&at=7500',
+  scene: 'lesson=quorum&cut=4:5@3000&kill=5@9000&at=8500',
   claims: [
     'sometime: 6 → 4: pre-vote refused',
     'sometime: 4 → 6: vote granted',
