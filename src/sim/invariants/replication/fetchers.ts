@@ -74,8 +74,8 @@ function roundUs({ latencyUs }: Model, node: Node): number {
 }
 
 /** A former leader may first have to flush a long tail, in which each batch can have a segment of its own. */
-function flushUs(follower: Replica): number {
-  return follower.batchesFrom(follower.flushedEnd).length * SEGMENT_FILES * follower.node.options.syncUs
+function flushUs(follower: Replica, fromOffset = follower.flushedEnd): number {
+  return follower.batchesFrom(fromOffset).length * SEGMENT_FILES * follower.node.options.syncUs
 }
 
 /** A fetch that was lost just before the disturbance ended must time out first. A few more may fail or find nothing. */
@@ -90,8 +90,8 @@ interface Unconfirmed {
   readonly offset: number
   readonly sinceUs: number
   readonly fetchedUs: number
-  /** The time that the follower needs to flush what it had then, which it does before it deletes. */
-  readonly flushUs: number
+  /** What the follower had flushed then. It flushes before it deletes, and that flush may include batches that come later. */
+  readonly flushedEnd: number
 }
 
 /** A follower that does not fetch is left to `L1 followers keep fetching`. */
@@ -115,9 +115,10 @@ export const followersConfirmTheStart = innerCheck('L1 followers confirm the log
       logStartOffset >= last.offset ||
       clock.allQuietSinceUs([id, replica.node.id], NEEDS) >= last.sinceUs ||
       node.hasWaited(last.fetchedUs, roundUs(model, node) + node.momentUs)
-    const owed = isNew ? { offset: replica.startOffset, sinceUs: nowUs, flushUs: flushUs(follower) } : last
+    const owed = isNew ? { offset: replica.startOffset, sinceUs: nowUs, flushedEnd: follower.flushedEnd } : last
     state.set(leadership, (state.get(leadership) ?? new Map()).set(id, { ...owed, fetchedUs: nowUs }))
-    if (!node.hasWaited(owed.sinceUs, roundUs(model, node) + owed.flushUs + node.slackUs)) return true
+    const allowedUs = roundUs(model, node) + flushUs(follower, owed.flushedEnd) + node.slackUs
+    if (!node.hasWaited(owed.sinceUs, allowedUs)) return true
     const what = `still reports that ${replica.name} starts at ${logStartOffset}, although its leader has reported ${owed.offset}`
     return byReplica(follower, `${what} for ${Math.round((nowUs - owed.sinceUs) / 1000)} ms`, owed.offset)
   },

@@ -336,7 +336,21 @@ function confirmStart(cluster: Replicas, afterMs: number): void {
   }
 }
 
+/** The same with a slow disk, which gets so many more batches after the first of those fetches. */
+function confirmStartAfterFlush(cluster: Replicas, batches: number): void {
+  Object.assign(cluster.model.node(2).options, { syncUs: 100_000 })
+  cluster.trace(1, { type: 'LogStartMoved', partition, startOffset: 1 })
+  cluster.fetch(2, 2)
+  for (let baseOffset = 2; baseOffset < 2 + batches; baseOffset++) {
+    const records = [{ timestamp: 5, key: null, value: null }]
+    cluster.appendBatch(2, partition, encodeBatch({ baseOffset, leaderEpoch: 0, records }, crc32c))
+  }
+  confirmStart(cluster, 4500)
+}
+
 describeCases(followersConfirmTheStart, create, [
+  ['its flush may include batches that come later', (it) => confirmStartAfterFlush(it, 20), null],
+  ['it has no time for batches that never came', (it) => confirmStartAfterFlush(it, 0), 'still reports'],
   ['a follower confirms the start with its next fetch', (it) => confirmStart(it, 500), null],
   [
     'it does not keep reporting the old one',
