@@ -339,6 +339,7 @@ function confirmStart(cluster: Replicas, afterMs: number): void {
 /** The same with a slow disk, which gets so many more batches after the first of those fetches. */
 function confirmStartAfterFlush(cluster: Replicas, batches: number): void {
   Object.assign(cluster.model.node(2).options, { syncUs: 100_000 })
+  cluster.pass(500)
   cluster.trace(1, { type: 'LogStartMoved', partition, startOffset: 1 })
   cluster.fetch(2, 2)
   for (let baseOffset = 2; baseOffset < 2 + batches; baseOffset++) {
