@@ -1,28 +1,25 @@
-import { expect, test } from 'vitest'
-import { configRecord, ObservedCluster } from '../../../../../src/properties/fixtures/observed-cluster.ts'
-import { apis } from '../../../../../src/protocol/apis.ts'
-import { errorCode } from '../../../../../src/protocol/errors.ts'
-import { encodeResponse } from '../../../../../src/protocol/headers.ts'
-import { threadCounts } from '../../../../../src/sim/invariants/responses/node-settings.ts'
+import { expect, it } from 'vitest'
+import { realSimulator } from '../../../../../src/campaign/real-simulator.ts'
+import { CONFIGURE_NODE, REQUEST_KIND } from '../../../../../src/workloads/inspector/inspector.ts'
 
-test.each([
-  [12, undefined, 'NONE', 0],
-  [12, undefined, 'INVALID_REQUEST', 1],
-  [12, 4, 'NONE', 0],
-  [12, 4, 'INVALID_REQUEST', 0],
-  [20, 16, 'NONE', 1],
-] as const)('a change from 8 to %i threads, while they become %s, gets %s', (count, meanwhile, error, violations) => {
-  const cluster = new ObservedCluster({ invariants: [threadCounts] })
-  const api = apis.incrementalAlterConfigs
-  const resource = { resourceType: 4, resourceName: '1' }
-  const configs = [{ name: 'num.io.threads', configOperation: 0, value: `${count}` }]
-  const request = { version: 1, body: { resources: [{ ...resource, configs }], validateOnly: false } }
-  const told = { api: api.key, clientId: null, correlationId: 1, request }
-  cluster.trace(1, { type: 'RequestStarted', ...told })
-  if (meanwhile !== undefined) cluster.commitMetadata(configRecord('num.io.threads', meanwhile))
-  const response = encodeResponse(api, 1, 1, {
-    responses: [{ ...resource, errorCode: errorCode[error], errorMessage: null }],
-  })
-  cluster.trace(1, { type: 'RequestAnswered', ...told, response })
-  expect(cluster.violations).toHaveLength(violations)
+const simulator = realSimulator()
+const operations = Array.from({ length: 40 }, (_, variant) => ({
+  id: variant,
+  atMs: 0,
+  actor: 'inspector',
+  kind: REQUEST_KIND,
+  topic: '',
+  partition: 0,
+  count: 1,
+  request: { api: CONFIGURE_NODE, variant },
+}))
+
+it.each([
+  [null, undefined],
+  ['kip-412-validation-sets-log-levels', 'S32 log levels'],
+  ['kip-226-forwarded-without-validation', 'S32 a broker validates its own settings'],
+])("changes of a node's settings with the mutant %s violate %s", async (mutant, invariant) => {
+  const plan = simulator.plan(1, 'kip-412-validation-sets-log-levels', { controllers: 1, brokers: 1 })
+  const verdict = await simulator.run({ ...plan, mutant, operations, faults: [] })
+  expect(verdict.violations[0]?.invariant).toBe(invariant)
 })
