@@ -1,6 +1,8 @@
 /**
- * Applies metadata deltas to the partitions in order, a limited number of partitions per event. Creating a log takes
+ * Does the work that metadata deltas cause, in order, for a limited number of partitions per event. Creating a log takes
  * about 0.1 ms, and one delta may have thousands. A small delta is applied synchronously.
+ *
+ * A job applies the newest state of its subject, so a subject is queued only once, however often it changes.
  *
  * During a large delta the image is ahead of the partitions. Code that reads both must allow for that.
  */
@@ -8,30 +10,35 @@
 import { assert } from '../../world/assert.ts'
 import type { Clock } from '../../world/clock.ts'
 import { inSlices } from '../delayed/slices.ts'
-import type { MetadataDelta } from '../metadata/delta.ts'
+
+export interface ImageJob {
+  /** What the job is about, such as one partition. */
+  readonly subject: string
+  /** Yields after each partition. */
+  readonly run: () => Generator<void, void>
+}
 
 export interface ImageFollowerOptions {
   readonly clock: Pick<Clock, 'setTimer'>
   /** How many partitions are updated in one event; at least 1. */
   readonly slicePartitions: number
-  /** Applies a delta, yielding after each partition. The image may already be newer. */
-  readonly follow: (delta: MetadataDelta) => Generator<void, void>
 }
 
 export class ImageFollower {
   readonly #options: ImageFollowerOptions
-  #deltas: MetadataDelta[] = []
+  readonly #jobs = new Map<string, ImageJob>()
   /** held → idle ⇄ following → over. */
   #state: 'held' | 'idle' | 'following' | 'over' = 'held'
 
-  /** Deltas are queued until `start`. */
+  /** Jobs are queued until `start`. */
   constructor(options: ImageFollowerOptions) {
     this.#options = options
   }
 
-  add(delta: MetadataDelta): void {
+  /** A job takes the place of a queued one with the same subject. */
+  add(jobs: readonly ImageJob[]): void {
     if (this.#state === 'over') return
-    this.#deltas.push(delta)
+    for (const job of jobs) this.#jobs.set(job.subject, job)
     if (this.#state === 'idle') this.#followAll()
   }
 
@@ -42,12 +49,12 @@ export class ImageFollower {
   /** Stops and drops the remaining work. */
   stop(): void {
     this.#state = 'over'
-    this.#deltas = []
+    this.#jobs.clear()
   }
 
   check(): void {
     assert(this.#state !== 'held', 'a broker that has started follows its image')
-    assert(this.#state === 'following' || this.#deltas.length === 0, 'a delta waits only for an earlier one')
+    assert(this.#state === 'following' || this.#jobs.size === 0, 'a job waits only for an earlier one')
   }
 
   checkStopped(): void {
@@ -64,9 +71,10 @@ export class ImageFollower {
   }
 
   *#steps(): Generator<void, void> {
-    for (let delta = this.#deltas.shift(); delta !== undefined; delta = this.#deltas.shift()) {
-      assert(this.#state === 'following', 'deltas are applied one at a time')
-      yield* this.#options.follow(delta)
+    for (const { subject, run } of this.#jobs.values()) {
+      assert(this.#state === 'following', 'jobs run one at a time')
+      this.#jobs.delete(subject)
+      yield* run()
     }
   }
 }

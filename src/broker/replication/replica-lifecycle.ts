@@ -17,12 +17,12 @@ import type { LogDirectory } from '../log/directory/log-directory.ts'
 import { asDiskError } from '../log/files.ts'
 import { DAMAGE_ADVICE } from '../log/log-damage.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
-import type { MetadataDelta, PartitionDelta } from '../metadata/delta.ts'
+import type { MetadataDelta } from '../metadata/delta.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { TopicImage } from '../metadata/topic-table.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { DamagedReplicas } from './damaged-replicas.ts'
-import { ImageFollower } from './image-follower.ts'
+import { ImageFollower, type ImageJob } from './image-follower.ts'
 import { Partition, type PartitionHost } from './partition.ts'
 import type { PartitionTable } from './partition-table.ts'
 import { findLogs, keepOnlyPresent, loadManyAtOnce } from './present-logs.ts'
@@ -39,7 +39,7 @@ export interface ReplicaLifecycleOptions {
   readonly damaged: DamagedReplicas
   /** Called after each step that may have changed a partition. */
   readonly stepEnded: () => void
-  /** Called before a delta that creates, changes or removes partitions is applied. */
+  /** Called before partitions are created, changed or removed. */
   readonly assignmentsChanged: () => void
 }
 
@@ -71,7 +71,6 @@ export class ReplicaLifecycle {
     this.#follower = new ImageFollower({
       clock: options.world.clock,
       slicePartitions: options.settings.value('internal.metadata.slice.partitions'),
-      follow: (delta) => this.#follow(delta),
     })
   }
 
@@ -79,7 +78,7 @@ export class ReplicaLifecycle {
   async load(readHighWatermarks: () => Promise<ReadonlyMap<string, number>>): Promise<void> {
     this.#options.image.onPublished((delta) => {
       this.#applyConfigs(delta)
-      this.#follower.add(delta)
+      this.#follower.add(this.#jobsOf(delta))
     })
     this.#adoptSettings()
     const { directory, image, world } = this.#options
@@ -156,23 +155,22 @@ export class ReplicaLifecycle {
     this.#follower.checkStopped()
   }
 
-  /** Applies a metadata delta, yielding after each partition. The image may already be newer. */
-  *#follow(delta: MetadataDelta): Generator<void, void> {
-    if (delta.removedTopics.length + delta.createdTopics.length + delta.changedPartitions.length > 0) {
-      this.#options.assignmentsChanged()
-    }
-    for (const topic of delta.removedTopics) {
-      for (const partition of this.#table.of(topic.name)) {
-        if (partition.topicId === topic.id) this.#remove(partition, 'deleted')
-        yield
-      }
-    }
-    for (const topic of delta.createdTopics) yield* this.#createTopic(topic)
-    for (const changed of delta.changedPartitions) {
-      this.#change(changed)
-      this.#options.stepEnded()
-      yield
-    }
+  /** The image may be newer when the jobs run. */
+  #jobsOf({ removedTopics, createdTopics, changedPartitions }: MetadataDelta): ImageJob[] {
+    const job = (subject: string, steps: Generator<void, void>): ImageJob => ({
+      subject,
+      run: () => {
+        this.#options.assignmentsChanged()
+        return steps
+      },
+    })
+    return [
+      ...removedTopics.map((topic) => job(`removal of ${topic.id}`, this.#removeTopic(topic))),
+      ...createdTopics.map((topic) => job(`creation of ${topic.id}`, this.#createTopic(topic))),
+      ...changedPartitions.map(({ topic, partition: { index } }) =>
+        job(`${topic.id}-${index}`, this.#change(topic, index)),
+      ),
+    ]
   }
 
   /**
@@ -205,6 +203,13 @@ export class ReplicaLifecycle {
     )
   }
 
+  *#removeTopic(topic: TopicImage): Generator<void, void> {
+    for (const partition of this.#table.of(topic.name)) {
+      if (partition.topicId === topic.id) this.#remove(partition, 'deleted')
+      yield
+    }
+  }
+
   *#createTopic(topic: TopicImage): Generator<void, void> {
     for (const index of this.#indexesHere(topic)) {
       if (this.#options.image.topicById(topic.id) === undefined) return
@@ -218,7 +223,7 @@ export class ReplicaLifecycle {
     }
   }
 
-  #change({ topic, partition: { index } }: PartitionDelta): void {
+  *#change(topic: TopicImage, index: number): Generator<void, void> {
     if (this.#options.image.topicById(topic.id) === undefined) return
     const here = this.#table.get(topic.name, index)
     const isHere = this.#isHere(topic, index)
@@ -230,6 +235,8 @@ export class ReplicaLifecycle {
     } else {
       this.#remove(here, 'moved')
     }
+    this.#options.stepEnded()
+    yield
   }
 
   #configure(name: string): void {

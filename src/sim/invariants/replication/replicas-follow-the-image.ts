@@ -41,11 +41,17 @@ export const replicasFollowTheImage = innerCheck('S7 replicas follow the image',
     // A log that could not be created is tried again with the next checkpoint.
     const intervalUs = node.setting('replica.high.watermark.checkpoint.interval.ms') * 1000
     const retryUs = node.mayBlameDisk(image.sinceUs - intervalUs) ? intervalUs : 0
-    if (mismatch === undefined || !node.isOverdue(image.sinceUs, node.imageBacklogUs + retryUs)) return true
+    if (mismatch === undefined || !node.isOverdue(image.sinceUs, backlogUs(node, state) + retryUs)) return true
     const message = `${node.name} has applied the metadata up to offset ${node.imageEnd}, but ${mismatch.message}`
     return { ...mismatch, message }
   },
 })
+
+/** Each partition may wait to be created and changed, and each replica to be removed. Each slice of them waits for a timer. */
+function backlogUs(node: Node, { partitions }: PastState): number {
+  const steps = 2 * partitions.size + node.replicas.size
+  return (steps / node.setting('internal.metadata.slice.partitions')) * node.options.timersLateUs
+}
 
 function checkSettings(replica: Replica, reported: Reported | undefined) {
   const { config } = replica

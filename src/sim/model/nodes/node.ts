@@ -85,15 +85,12 @@ export class NodeState {
   /** The node's image holds the metadata below this offset, and it has received the metadata below `deliveredEnd`. */
   imageEnd = 0
   deliveredEnd = 0
-  /** How long after the last change of the image its partitions may still be updated. Each slice of them waits for a timer. */
-  imageBacklogUs = 0
   /** What a few reads, late timers and a delay for batching may take. */
   readonly momentUs: number
   /** What some dozen consecutive syncs may take. */
   readonly slackUs: number
   readonly #model: Needs
   readonly #disk: DiskView
-  #imageChangedUs = 0
   /** The ends of the earlier images that work in progress may be using, and when each was replaced. */
   #earlierImages: { readonly endOffset: number; readonly untilUs: number }[] = []
 
@@ -271,7 +268,7 @@ export class NodeState {
     this.incarnation++
     this.isDown = false
     this.damage.applyStart()
-    this.imageEnd = this.deliveredEnd = this.imageBacklogUs = 0
+    this.imageEnd = this.deliveredEnd = 0
     for (const replica of this.replicas.values()) replica.role = 'none'
   }
 
@@ -288,17 +285,7 @@ export class NodeState {
 
   applyImage(endOffset: number): void {
     if (this.isServing) this.#earlierImages.push({ endOffset: this.imageEnd, untilUs: this.#model.nowUs })
-    if (this.options.timersLateUs > 0) this.#addToBacklog(Math.max(0, endOffset - this.imageEnd))
     this.imageEnd = endOffset
-  }
-
-  /** Counts each record as the change of one partition. */
-  #addToBacklog(records: number): void {
-    const { nowUs } = this.#model
-    const workedUs = Math.max(0, nowUs - Math.max(this.#imageChangedUs, this.quietSinceUs()))
-    const slices = records / this.setting('internal.metadata.slice.partitions')
-    this.imageBacklogUs = Math.max(0, this.imageBacklogUs - workedUs) + slices * this.options.timersLateUs
-    this.#imageChangedUs = nowUs
   }
 
   applyTick(): void {

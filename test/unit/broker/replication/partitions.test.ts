@@ -312,6 +312,17 @@ describe('a topic of very many partitions', () => {
     expect(here()).toBe(many.length)
   })
 
+  it('does not make a later change wait for each earlier change of another partition', async () => {
+    const change = (index: number, leader: number) =>
+      commit(decoded(partitionChange({ topicId: first, index }, { leader })))
+    commit(...created())
+    for (let count = 0; count < 2000; count++) change(0, count % 2 === 0 ? -1 : 1)
+    change(1, -1)
+    await machine.runEvents(10)
+    expect(partitions.get('orders', 0)).toMatchObject({ isLeader: true, leaderEpoch: 2000 })
+    expect(partitions.get('orders', 1)).toMatchObject({ isLeader: false })
+  })
+
   it('that is removed before it is complete leaves nothing', async () => {
     commit(...created())
     commit(removal())

@@ -22,7 +22,15 @@ import {
 } from '../../../../../src/sim/invariants/replication/isr-proposals.ts'
 import { replicasFollowTheImage } from '../../../../../src/sim/invariants/replication/replicas-follow-the-image.ts'
 import { leadersThrottle } from '../../../../../src/sim/invariants/replication/throttles.ts'
-import { brokerChange, ClusterScript, change, describeCases, registration, topicId } from '../cluster-script.ts'
+import {
+  brokerChange,
+  ClusterScript,
+  change,
+  describeCases,
+  newPartition,
+  registration,
+  topicId,
+} from '../cluster-script.ts'
 
 const partition = 'orders-0'
 const LAG_MS = 1000
@@ -220,28 +228,24 @@ describeCases(replicasFollowTheImage, inSlices, [
     },
     'node 2 runs orders-0 with retentionMs 604800000, but its image at offset 8 says 17',
   ],
-  [
-    'they may wait behind a backlog of slices, each with a late timer',
-    (it) => {
-      it.delayTimers(10_000)
-      it.commitMetadata(...Array.from({ length: 200 }, () => change({ isr: [1, 2] })))
-      it.pass(2500)
-    },
-    null,
-  ],
 ])
 
-test('replicas may lag behind the image for as long as its queued slices take, and no longer', () => {
-  const cluster = new Replicas(replicasFollowTheImage, { 'internal.metadata.slice.partitions': '1' })
-  for (const node of [1, 2, 3]) Object.assign(cluster.model.node(node).options, { timersLateUs: 10_000 })
-  cluster.commitMetadata(...Array.from({ length: 200 }, () => change({ isr: [1, 2] })))
-  cluster.pass(1000)
-  cluster.commitMetadata(change({ leader: 2 }))
-  cluster.pass(1900)
-  expect(cluster.messages).toEqual([])
-  cluster.pass(800)
-  expect(cluster.messages[0]).toContain('is leader of orders-0 in epoch 0, not follower in epoch 1')
-})
+test.each([
+  [2, 1900, 1],
+  [50, 1900, 0],
+  [50, 2400, 1],
+])(
+  'with %i partitions and late timers, a lag of %i ms behind the image gives %i violations',
+  (partitions, lagMs, count) => {
+    const cluster = inSlices(replicasFollowTheImage)
+    cluster.delayTimers(10_000)
+    cluster.commitMetadata(...Array.from({ length: partitions - 1 }, (_, index) => newPartition(index + 1, [2])))
+    // More changes of a partition do not make the queue longer.
+    cluster.commitMetadata(...Array.from({ length: 200 }, () => change({ isr: [1, 2] })))
+    cluster.pass(lagMs)
+    expect(cluster.messages.slice(0, 1)).toHaveLength(count)
+  },
+)
 
 function restartAfter(cluster: Replicas, ms: number, highWatermark: number): void {
   bothFetch(cluster, 1)
