@@ -309,20 +309,7 @@ export class Broker {
 
   /** Shuts down cleanly, so that the next start needs no recovery. */
   async stop(): Promise<void> {
-    const {
-      world,
-      observer,
-      partitions,
-      groups,
-      lifecycle,
-      channel,
-      quorumPeers,
-      peers,
-      slowPeers,
-      sessionPeers,
-      replicaPeers,
-      quorum,
-    } = this.#parts
+    const { world, observer, partitions, groups, lifecycle, channel, quorumPeers, replicaPeers, quorum } = this.#parts
     await this.leave()
     observer.tell({ type: 'ComponentsStopping' })
     this.#listeners.stop()
@@ -345,10 +332,8 @@ export class Broker {
     await this.#until((done) => quorum.stop(done))
     await this.#until((done) => this.#controllerListener.close(done))
     await this.#until((done) => (this.#snapshots === undefined ? done() : this.#snapshots.stop(done)))
-    channel.close()
     this.monitored?.brokers.close()
-    quorumPeers.close()
-    for (const connections of [peers, slowPeers, sessionPeers, ...replicaPeers]) connections.close()
+    for (const connections of [quorumPeers, channel, ...replicaPeers]) connections.close()
     await this.#directory.stop(lifecycle.epoch)
     if (world.checksState) for (const part of this.#runningParts()) part.checkStopped()
     observer.tell({ type: 'BrokerStopped' })

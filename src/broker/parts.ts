@@ -27,7 +27,7 @@ import type { Services } from './handlers/services.ts'
 import { controllerHandlers, handlersOf } from './handlers/table.ts'
 import type { LogDirectory } from './log/directory/log-directory.ts'
 import { BrokerChannel } from './membership/broker-channel.ts'
-import { ControllerChannel } from './membership/controller-channel.ts'
+import { ControllerChannel, type ControllerChannelOptions } from './membership/controller-channel.ts'
 import { ControllerRegistration } from './membership/controller-registration.ts'
 import { cordonOf } from './membership/cordon.ts'
 import { BrokerLifecycle } from './membership/lifecycle.ts'
@@ -69,15 +69,10 @@ export interface PartsOptions {
 export interface Parts extends Services {
   readonly rules: Rules
   readonly beforeApply: BeforeApply
-  /** The quorum's connections. Requests to the active controller use `peers`. */
+  /** The quorum's connections. Requests to the active controller use the channel's. */
   readonly quorumPeers: Peers
   /** Set if this node is a controller with a listener. */
   readonly registration: ControllerRegistration | undefined
-  readonly peers: Peers
-  /** The connections for slow requests to the active controller. */
-  readonly slowPeers: Peers
-  /** The connections for registrations and heartbeats. */
-  readonly sessionPeers: Peers
   /** The connections of the replica fetchers. */
   readonly replicaPeers: readonly Peers[]
 }
@@ -95,9 +90,6 @@ export function makeParts(options: PartsOptions): Parts {
   // The quorum needs separate connections. Responses are ordered, so a registration that waits for its commit would
   // otherwise block the fetch that commits it. Kafka separates them too.
   const quorumPeers = new Peers({ traffic: counters?.quorum.channel, ...poolSettings(options, 'toControllers') })
-  const peers = new Peers(poolSettings(options, 'toControllers'))
-  const slowPeers = new Peers(poolSettings(options, 'toControllers'))
-  const sessionPeers = new Peers(poolSettings(options, 'toControllers'))
   const about = poolSettings(options, 'toBrokers')
   // When the broker is traced, overwrite returned buffers to expose use-after-release bugs.
   const idleBytesMax = world.sizes?.idleBufferBytes ?? IDLE_BUFFER_BYTES_MAX
@@ -120,9 +112,6 @@ export function makeParts(options: PartsOptions): Parts {
     image,
     controller,
     quorumPeers,
-    peers,
-    slowPeers,
-    sessionPeers,
     logDirectoryPath,
     beforeApply,
     intercept,
@@ -145,7 +134,12 @@ export function makeParts(options: PartsOptions): Parts {
       traffic: counters?.traffic,
       interBrokerListener: place.listeners.interBroker,
     }),
-    channel: controllerChannelOf(options, { quorum, voters, peers, slowPeers, sessionPeers }, () => parts),
+    channel: controllerChannelOf(
+      options,
+      { quorum, voters },
+      () => new Peers(poolSettings(options, 'toControllers')),
+      () => parts,
+    ),
     authorizer: authorizerOf(options, image),
     producerIds: new ProducerIds((done) => allocate(parts, done)),
     unserved: new Unserved(new Complaints(world.clock, observer.named('handlers'), 'clients')),
@@ -201,22 +195,15 @@ export function controllerOf(
 
 export function controllerChannelOf(
   { world, settings, place }: PartsOptions,
-  {
-    quorum,
-    voters,
-    peers,
-    slowPeers,
-    sessionPeers,
-  }: Pick<Parts, 'quorum' | 'voters' | 'peers' | 'slowPeers' | 'sessionPeers'>,
+  { quorum, voters }: Pick<Parts, 'quorum' | 'voters'>,
+  createPool: ControllerChannelOptions['createPool'],
   parts: () => Parts,
 ): ControllerChannel {
   return new ControllerChannel({
     world,
     nodeId: place.nodeId,
     quorum,
-    peers,
-    slowPeers,
-    sessionPeers,
+    createPool,
     attemptMs: settings.value('internal.controller.attempt.timeout.ms'),
     addressOf: (id) => voters.addressOf(id),
     callLocally: localCalls(parts, controllerHandlers, controllerListenerNames(settings)[0]!),

@@ -26,17 +26,21 @@ export type CallLocally = <Request extends Message, Response extends Message>(
   done: (response: Decoded<Response>) => void,
 ) => void
 
+/**
+ * Responses are ordered, so two kinds of request have their own connections: a broker's registration and heartbeats (`session`), and
+ * forwarded requests that have outlasted an attempt (`slow`).
+ */
+export type PoolUse = 'shared' | 'slow' | 'session'
+type Pool = Pick<Peers, 'request' | 'close'>
+
 export interface ControllerChannelOptions {
   readonly world: World
   readonly nodeId: number
   readonly quorum: Pick<Quorum, 'leader' | 'listen'>
   /** The address of a voter's controller listener. Undefined for other nodes. */
   readonly addressOf: (nodeId: number) => Address | undefined
-  readonly peers: Peers
-  /** The connections for forwarded requests that have outlasted an attempt. */
-  readonly slowPeers: Peers
-  /** The connections for a broker's registration and heartbeats. */
-  readonly sessionPeers: Peers
+  /** Called once for each pool. The channel closes them. */
+  readonly createPool: (use: PoolUse) => Pool
   /** The timeout of one attempt, unless the leader changes first. */
   readonly attemptMs: number
   readonly callLocally: CallLocally
@@ -49,6 +53,7 @@ const QUICK_BYTES_MAX = 2048
 
 export class ControllerChannel {
   readonly #options: ControllerChannelOptions
+  readonly #pools: Readonly<Record<PoolUse, Pool>>
   #pending = 0
   #isClosed = false
   /** The attempts in flight to other nodes, oldest first. */
@@ -57,6 +62,8 @@ export class ControllerChannel {
   /** Create the channel before the quorum starts. */
   constructor(options: ControllerChannelOptions) {
     this.#options = options
+    const { createPool } = options
+    this.#pools = { shared: createPool('shared'), slow: createPool('slow'), session: createPool('session') }
     options.quorum.listen({ leaderChanged: ({ leaderId }) => this.#giveUpOthers(leaderId) })
   }
 
@@ -72,9 +79,9 @@ export class ControllerChannel {
     timeoutMs: number,
     done: (response: Decoded<Response> | undefined, attempts: number) => void,
   ): void {
-    const { world, slowPeers, sessionPeers, attemptMs } = this.#options
+    const { world, attemptMs } = this.#options
     const isOfSession = api.key === apis.brokerHeartbeat.key || api.key === apis.brokerRegistration.key
-    const peers = isOfSession ? sessionPeers : this.#options.peers
+    const usual = isOfSession ? 'session' : 'shared'
     const { clock } = world
     const untilUs = clock.monotonicUs() + timeoutMs * 1000
     let attempts = 0
@@ -92,7 +99,7 @@ export class ControllerChannel {
       const leftMs = Math.ceil((untilUs - startedUs) / 1000)
       if (leftMs <= 0 || this.#isClosed) return finish(undefined)
       const waitMs = isSlow ? leftMs : Math.min(attemptMs, leftMs)
-      this.#try(isSlow ? slowPeers : peers, api, body, waitMs, (response, wasSent = true) => {
+      this.#try(this.#pools[isSlow ? 'slow' : usual], api, body, waitMs, (response, wasSent = true) => {
         if (wasSent) attempts++
         if (wasSent && response === undefined) unansweredUs += clock.monotonicUs() - startedUs
         isSlow ||= api.key === apis.envelope.key && unansweredUs >= attemptMs * 1000
@@ -103,13 +110,14 @@ export class ControllerChannel {
     attempt()
   }
 
-  /** Makes all later requests and retries fail. */
+  /** Closes the connections, and makes all later requests and retries fail. */
   close(): void {
     this.#isClosed = true
+    for (const pool of Object.values(this.#pools)) pool.close()
   }
 
   #try<Request extends Message, Response extends Message>(
-    peers: Peers,
+    pool: Pool,
     api: Api<Request, Response>,
     body: Encodable<Request>,
     timeoutMs: number,
@@ -129,7 +137,7 @@ export class ControllerChannel {
     }
     const attempt = { at: leaderId, giveUp: () => end(undefined) }
     this.#tries.add(attempt)
-    peers.request(
+    pool.request(
       address,
       api,
       () => body,

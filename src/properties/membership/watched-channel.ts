@@ -1,6 +1,6 @@
 /** The real channel to the controller, whose attempts wait until a command ends them. It checks how each request is retried. */
 
-import { ControllerChannel, RETRY_US } from '../../broker/membership/controller-channel.ts'
+import { ControllerChannel, type PoolUse, RETRY_US } from '../../broker/membership/controller-channel.ts'
 import type { QuorumListener } from '../../broker/quorum/quorum.ts'
 import type { Api } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
@@ -17,8 +17,6 @@ const ATTEMPT_MS = 200
 const RETRY = pauseRange(RETRY_US)
 /** A larger forwarded request has a connection of its own from the start. */
 export const QUICK_BYTES_MAX = 2048
-
-type Connection = 'shared' | 'slow' | 'session'
 
 interface Request {
   readonly api: Api
@@ -52,7 +50,7 @@ export class WatchedChannel {
   #closedUs = Infinity
 
   constructor(world: World & { readonly clock: ManualClock }, context: Context) {
-    const peers = (connection: Connection) =>
+    const createPool = (connection: PoolUse) =>
       ({
         request: ({ port }, _api, body, timeoutMs, done) => {
           const attempt = this.#attempt(port, body(0), (response, sent) => {
@@ -62,15 +60,14 @@ export class WatchedChannel {
           const timer = world.clock.setTimer(timeoutMs * 1000, () => attempt.end(undefined))
           this.#checkConnection(attempt, connection, timeoutMs)
         },
+        close: () => undefined,
       }) as Peers
     this.#clock = world.clock
     this.#context = context
     this.#channel = new ControllerChannel({
       world,
       nodeId: NODE,
-      peers: peers('shared'),
-      slowPeers: peers('slow'),
-      sessionPeers: peers('session'),
+      createPool,
       attemptMs: ATTEMPT_MS,
       quorum: { leader: this.#leader, listen: (listener) => this.#listeners.push(listener) },
       addressOf: (id) => (id < 0 ? undefined : { host: 'controller', port: id }),
@@ -164,7 +161,7 @@ export class WatchedChannel {
     return attempt
   }
 
-  #checkConnection({ api, body, to }: Attempt, connection: Connection, timeoutMs: number): void {
+  #checkConnection({ api, body, to }: Attempt, connection: PoolUse, timeoutMs: number): void {
     const { untilUs, unansweredUs } = lookUp(this.#requests, body)
     const { requestData } = body as { readonly requestData?: Uint8Array }
     const isLong =

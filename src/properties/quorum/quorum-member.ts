@@ -62,15 +62,20 @@ export class QuorumMember {
   private constructor(parts: Parts & PartsOptions, machine: SimWorld, links: Links) {
     const { world, observer, rules, nodeId, beforeApply } = parts
     const peers = links.peersOf(nodeId, world)
-    Object.assign(parts, quorumOf(parts, peers, undefined), {
-      peers,
-      slowPeers: peers,
-      sessionPeers: peers,
-      image: new MetadataImage(),
-    })
+    Object.assign(parts, quorumOf(parts, peers, undefined), { image: new MetadataImage() })
+    // The links end a stopped node's calls.
+    const pool = { request: peers.request, close: () => undefined }
     const { quorum, image } = parts
     const controller = controllerOf(parts, quorum, undefined)
-    Object.assign(parts, { controller, channel: controllerChannelOf(parts, parts, () => parts) })
+    Object.assign(parts, {
+      controller,
+      channel: controllerChannelOf(
+        parts,
+        parts,
+        () => pool,
+        () => parts,
+      ),
+    })
     Object.assign(parts, { lifecycle: lifecycleOf(parts), registration: registrationOf(parts) })
     followQuorum(image, quorum, {
       world,
