@@ -60,7 +60,7 @@ function checkEnd(replica: Replica, offset: number, { isExcused }: Model): Outco
   if (offset >= endOffset || (replica.isTruncated && replica.batches.length === 0)) return true
   if (isExcused('unflushed records', offset >= replica.durableEnd)) return true
   // After a crash, a few flipped bits look like a torn write.
-  const mayLookTorn = node.lastEnd !== 'clean' && node.rot.mayLookTorn(name, offset)
+  const mayLookTorn = node.lastEnd !== 'clean' && node.rot.mayLookTorn(name, replica.startOffset, offset)
   if (isExcused('files with a flipped bit', mayLookTorn)) return true
   const although =
     node.lastEnd !== 'power-loss' && node.lastEnd !== 'failed-sync'

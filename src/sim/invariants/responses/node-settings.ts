@@ -67,7 +67,7 @@ function checkLevels(levels: Levels, { results }: DescribeConfigsResponse): Outc
   })
 }
 
-/** For each request: whether it fits the image at its arrival, and each later state. */
+/** For each request: whether it fits each image with which the node may validate it. The first is that at its arrival. */
 type Expected = WeakMap<object, () => readonly boolean[]>
 
 export const threadCounts = protocolRule<Expected>('S32 a broker validates its own settings', {
@@ -88,7 +88,12 @@ export const threadCounts = protocolRule<Expected>('S32 a broker validates its o
       const count = Number(own ?? ofCluster ?? options.settings[name] ?? catalogSetting(name)!.default)
       return Number(value) >= Math.max(1, count >> 1) && Number(value) <= 2 * count
     }
-    expected.set(request, () => model.metadataHistory.since(imageEnd).map(fits))
+    const epoch = model.quorum.partOf(node)?.epoch ?? 0
+    expected.set(request, () => {
+      const states = model.metadataHistory.since(imageEnd)
+      // A node that becomes the active controller validates the request again when it forwards it to itself.
+      return states.slice(0, model.quorum.hasLedSince(node, epoch) ? undefined : 1).map(fits)
+    })
   },
   RequestAnswered(expected, { request, response }) {
     if (!request || !response || !expected.has(request)) return undefined
@@ -96,7 +101,6 @@ export const threadCounts = protocolRule<Expected>('S32 a broker validates its o
     const code = decodeResponse(apis.incrementalAlterConfigs, request.version, frame).body.responses[0]?.errorCode
     if (code !== errorCode.NONE && code !== errorCode.INVALID_REQUEST) return undefined
     const [fitsAtArrival, ...later] = expected.get(request)!()
-    // A node that becomes the active controller validates the request again when it forwards it to itself.
     if (code === errorCode.INVALID_REQUEST && later.includes(false)) return true
     return checkCode(`the change ${JSON.stringify(request.body)}`, code, codesIf({ INVALID_REQUEST: !fitsAtArrival }))
   },

@@ -45,7 +45,7 @@ export class ReplicaTracker {
       replica = this.#create(node, name)
       // A crash may have interrupted the removal of a log, which then still has its start and names its epochs.
       if (removed !== undefined && event.type === 'LogLoaded') {
-        replica.startOffset = event.startOffset
+        replica.startOffset = Math.min(event.startOffset, Math.max(removed.startOffset, removed.log?.startOffset ?? 0))
         inheritEpochs(replica, removed)
       }
     }

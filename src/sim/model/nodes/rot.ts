@@ -92,10 +92,10 @@ export class Rot {
   /**
    * Whether the current start may take a flip for a torn write, and end the log at this offset. It must be the first start after the
    * flip in that segment, or after a flip in the recovery points, which said that the segment was flushed. Without start offsets,
-   * removed segments look torn too.
+   * the removed segments of a log that has deleted records look torn too.
    */
-  mayLookTorn(log: string, endOffset: number): boolean {
-    if (this.hidesStartOffsets) return true
+  mayLookTorn(log: string, startOffset: number, endOffset: number): boolean {
+    if (startOffset > 0 && this.hidesStartOffsets) return true
     return this.#flips.some(({ directory, file, load }) => {
       const { kind, offset = Infinity } = parseOffsetFileName(file) ?? {}
       const isInSegment = directory === log && kind === 'log' && offset <= endOffset
@@ -105,15 +105,13 @@ export class Rot {
 
   /** Whether the next start may refuse the disk, which is then replaced. */
   get mayPreventStart(): boolean {
-    return this.#flips.some(({ directory }) => directory === '' || directory === METADATA_PARTITION)
+    return this.reaches(METADATA_PARTITION)
   }
 
   /** Whether the node's replica of this partition may be incomplete, now or after its next start. */
   endangers(partition: string): boolean {
-    return this.#flips.some((flip) => {
-      if (flip.directory === '' || flip.directory === METADATA_PARTITION) return !flip.isAccepted
-      return flip.directory === partition && this.#isOnDisk(flip)
-    })
+    const mayBeRefused = this.#flips.some((flip) => isAbout(flip, METADATA_PARTITION) && !flip.isAccepted)
+    return mayBeRefused || (partition !== METADATA_PARTITION && this.isUnrepairedIn(partition))
   }
 
   applyFlip(path: string, position: number): void {

@@ -50,6 +50,8 @@ export class Transactions {
   readonly #withLostBatches = new Set<string>()
   /** The highest epoch that an unverified batch had before it was given out, by partition and producer id. */
   readonly #forgedEpochs = new Map<string, number>()
+  /** The producers without a transactional id whose batches a leader took without verification, by partition and producer id. */
+  readonly #unverifiedStrangers = new Set<string>()
   /** The other markers that clients have sent, by producer id and coordinator epoch. */
   readonly #repeated = new Set<string>()
 
@@ -103,9 +105,9 @@ export class Transactions {
   /** Whether a transaction that no coordinator will end may keep readers of committed records from this offset. */
   mayHangAt(log: PartitionLog | undefined, offset: number): boolean {
     const producers = log?.replicaAt(log.partition?.leader ?? -1)?.producers.values() ?? []
-    // Only a batch that was not verified can have a producer id that no transactional id has.
     const isUnverified = (last: BatchHeader): boolean =>
-      !this.#owners.has(last.producerId) || this.placementOf(log, last)?.isUnverified === true
+      this.#unverifiedStrangers.has(`${log?.name}/${last.producerId}`) ||
+      this.placementOf(log, last)?.isUnverified === true
     const isHanging = [...producers].some(
       ({ openTransaction, last }) => (openTransaction?.firstOffset ?? Infinity) <= offset && isUnverified(last),
     )
@@ -192,7 +194,11 @@ export class Transactions {
     const marker = header.isControl ? readEndTxnMarker(bytes, 0) : undefined
     if (marker !== undefined) raise(this.coordinatorEpochs, header.producerId, marker.coordinatorEpoch)
     const transactionalId = this.#owners.get(header.producerId)
-    if (log === undefined || role !== 'leader' || transactionalId === undefined) return
+    if (log === undefined || role !== 'leader') return
+    if (transactionalId === undefined) {
+      if (this.#maySkipVerification(replica)) this.#unverifiedStrangers.add(`${log.name}/${header.producerId}`)
+      return
+    }
     const producer = producers.get(header.producerId)
     const previous = producer && this.placementOf(log, producer.last)
     const open = previous?.marker === undefined ? previous : undefined
@@ -211,19 +217,23 @@ export class Transactions {
     this.#placements.set(placeOf(log, header), { transactionalId, state, transaction, marker, open, isUnverified })
   }
 
+  #maySkipVerification({ node }: Replica): boolean {
+    return [node.recentImageEnd, Infinity].some(
+      (offset) =>
+        this.#model.settings.brokerValue(node.id, 'transaction.partition.verification.enable', offset) !== 'true',
+    )
+  }
+
   /** A verification writes nothing, so a deposed coordinator may confirm a transaction that its successor has ended. */
-  #mayBeUnverified({ node, name }: Replica, transactionalId: string, latest: Transaction | undefined): boolean {
-    const { settings, transactionCoordinators } = this.#model
-    const isDisabled = (offset: number) =>
-      settings.brokerValue(node.id, 'transaction.partition.verification.enable', offset) !== 'true'
-    if (isDisabled(node.recentImageEnd) || isDisabled(Infinity)) return true
+  #mayBeUnverified(replica: Replica, transactionalId: string, latest: Transaction | undefined): boolean {
+    if (this.#maySkipVerification(replica)) return true
     const { committedUs: decidedUs = Infinity, state } = latest?.decision ?? {}
     // A marker with a higher epoch keeps late records out by itself.
     if (state === undefined || state.producerEpoch !== latest?.producerEpoch) return false
-    return transactionCoordinators.termsOf(transactionalId, decidedUs).some((term) => {
+    return this.#model.transactionCoordinators.termsOf(transactionalId, decidedUs).some((term) => {
       const settled = term.versionsSince(transactionalId, Infinity)[0]!.record
       const isBehind = settled !== undefined && settled.offset < latest.decision!.offset
-      return isBehind && settled.state?.status === 'Ongoing' && settled.state.partitions.includes(name)
+      return isBehind && settled.state?.status === 'Ongoing' && settled.state.partitions.includes(replica.name)
     })
   }
 

@@ -39,6 +39,22 @@ describe('S1: a log that is loaded again', () => {
     expect(loadedAfter('clean', 3)[0]).toContain('though the broker was stopped cleanly')
   })
 
+  test.each([
+    [0, [expect.stringContaining('fell from 6 to 3')]],
+    [2, []],
+  ])(
+    'may be shorter after flips in both checkpoints only if it has deleted records: from %i',
+    (startOffset, broken) => {
+      const judge = written()
+      judge.replica().startOffset = startOffset
+      for (const file of ['log-start-offset-checkpoint', 'recovery-point-offset-checkpoint'])
+        judge.corrupted(file, 0, true)
+      judge.restart('process-kill')
+      judge.loaded(3)
+      expect(judge.broken).toEqual(broken)
+    },
+  )
+
   test('holds at least the flushed records after a power loss or a failed sync', () => {
     expect([loadedAfter('power-loss', 2), loadedAfter('failed-sync', 2)]).toEqual([[], []])
     expect(loadedAfter('power-loss', 0)).toEqual([

@@ -102,15 +102,18 @@ describe('the model of a replica', () => {
     expect([...judge.replica().epochsLost]).toEqual(epochs)
   })
 
-  test('keeps the start of a restarted log if a crash interrupts its removal', () => {
+  test.each([
+    [17, []],
+    [18, [expect.stringContaining('had log start offset 17 before the restart and 18 after it')]],
+  ])('keeps the start of a restarted log if a crash interrupts its removal: loaded from %i', (startOffset, broken) => {
     const judge = new Judge()
     const role = { type: 'ReplicaRoleChanged', partition: orders, topicId: 'id' as Uuid, highWatermark: 0 } as const
     judge.event({ ...role, role: 'follower', leaderEpoch: 0 })
     judge.event({ type: 'LogBegunAnew', partition: orders, offset: 17 })
     judge.event({ ...role, role: 'none', leaderEpoch: 0 })
     judge.restart('process-kill')
-    judge.loaded(17, { startOffset: 17 })
-    expect(judge.broken).toEqual([])
+    judge.loaded(startOffset, { startOffset })
+    expect(judge.broken).toEqual(broken)
   })
 
   test('does not count a young batch that the cleaner has removed against retention', () => {

@@ -6,23 +6,28 @@ import { encodeResponse } from '../../../../../src/protocol/headers.ts'
 import { threadCounts } from '../../../../../src/sim/invariants/responses/node-settings.ts'
 
 test.each([
-  [12, undefined, 'NONE', 0],
-  [12, undefined, 'INVALID_REQUEST', 1],
-  [12, 4, 'NONE', 0],
-  [12, 4, 'INVALID_REQUEST', 0],
-  [20, 16, 'NONE', 1],
-] as const)('a change from 8 to %i threads, while they become %s, gets %s', (count, meanwhile, error, violations) => {
-  const cluster = new ObservedCluster({ invariants: [threadCounts] })
-  const api = apis.incrementalAlterConfigs
-  const resource = { resourceType: 4, resourceName: '1' }
-  const configs = [{ name: 'num.io.threads', configOperation: 0, value: `${count}` }]
-  const request = { version: 1, body: { resources: [{ ...resource, configs }], validateOnly: false } }
-  const told = { api: api.key, clientId: null, correlationId: 1, request }
-  cluster.trace(1, { type: 'RequestStarted', ...told })
-  if (meanwhile !== undefined) cluster.commitMetadata(configRecord('num.io.threads', meanwhile))
-  const response = encodeResponse(api, 1, 1, {
-    responses: [{ ...resource, errorCode: errorCode[error], errorMessage: null }],
-  })
-  cluster.trace(1, { type: 'RequestAnswered', ...told, response })
-  expect(cluster.violations).toHaveLength(violations)
-})
+  [12, undefined, 'leader', 'NONE', 0],
+  [12, undefined, 'leader', 'INVALID_REQUEST', 1],
+  [12, 4, 'leader', 'NONE', 0],
+  [12, 4, 'leader', 'INVALID_REQUEST', 0],
+  [12, 4, 'unattached', 'INVALID_REQUEST', 1],
+  [20, 16, 'leader', 'NONE', 1],
+] as const)(
+  'a change from 8 to %i threads, while they become %s and the node %s, gets %s',
+  (count, meanwhile, role, error, violations) => {
+    const cluster = new ObservedCluster({ invariants: [threadCounts] })
+    const api = apis.incrementalAlterConfigs
+    const resource = { resourceType: 4, resourceName: '1' }
+    const configs = [{ name: 'num.io.threads', configOperation: 0, value: `${count}` }]
+    const request = { version: 1, body: { resources: [{ ...resource, configs }], validateOnly: false } }
+    const told = { api: api.key, clientId: null, correlationId: 1, request }
+    cluster.trace(1, { type: 'RequestStarted', ...told })
+    cluster.trace(1, { type: 'QuorumRoleChanged', role, epoch: 1, leaderId: role === 'leader' ? 1 : -1 })
+    if (meanwhile !== undefined) cluster.commitMetadata(configRecord('num.io.threads', meanwhile))
+    const response = encodeResponse(api, 1, 1, {
+      responses: [{ ...resource, errorCode: errorCode[error], errorMessage: null }],
+    })
+    cluster.trace(1, { type: 'RequestAnswered', ...told, response })
+    expect(cluster.violations).toHaveLength(violations)
+  },
+)

@@ -189,6 +189,7 @@ describe('orphans', () => {
     expect(hangsAt(opened(unverified))).toEqual([])
     const ofStranger = batch({ at: 0, producer: 1_000_007, isTransactional: true })
     expect(hangsAt(opened(unverified).append('orders-0', ofStranger))).toEqual([1, 2, 3])
+    expect(hangsAt(opened().append('orders-0', ofStranger))).toEqual([])
   })
 
   test('without verification, a late batch of the old protocol is excused', () => {
