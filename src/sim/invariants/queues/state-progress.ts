@@ -109,7 +109,9 @@ function settledSinceUs(node: Node, group: string, model: Model): number {
 
 function isLate(node: Node, group: string, sinceUs: number, allowedUs: number, model: Model): boolean {
   const { coordinators } = model.queues
-  return queuesOf(group, model).every((queue) =>
-    coordinators.isLate(node, coordinators.termOf(queue), sinceUs, allowedUs),
+  const queues = queuesOf(group, model)
+  return (
+    queues.length > 0 &&
+    queues.every((queue) => coordinators.isLate(node, coordinators.termOf(queue), sinceUs, allowedUs))
   )
 }

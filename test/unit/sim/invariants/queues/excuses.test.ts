@@ -19,6 +19,7 @@ import {
   offsetsAreDescribed,
 } from '../../../../../src/sim/invariants/queues/described-offsets.ts'
 import { resetsCountAtOnce } from '../../../../../src/sim/invariants/queues/resets.ts'
+import { offsetRequestsEnd } from '../../../../../src/sim/invariants/queues/state-progress.ts'
 import { indexFor } from '../../../../../src/sim/model/groups/catalog.ts'
 
 const STATES = '__share_group_state-0'
@@ -39,6 +40,7 @@ class Scene extends ObservedCluster {
         resetsCountAtOnce,
         offsetsAreDescribed,
         offsetRequestsFailForACause,
+        offsetRequestsEnd,
       ],
     })
     for (const [number, topic] of ['jobs', '__share_group_state', '__consumer_offsets'].entries()) {
@@ -294,4 +296,20 @@ test('a leader that has lost the committed states may prune by the snapshots tha
   scene.trace(1, { type: 'LogTruncated', partition: STATES, endOffset: 0 })
   const replica = scene.store(0).store(1).model.node(1).replicas.get(STATES)!
   expect([1, 2].map((offset) => scene.model.deletionReasons.of(replica, offset))).toEqual(['delete-records', undefined])
+})
+
+test.each([
+  [groupId, 3000, false],
+  ['without-partitions', 600, true],
+])('a description of the offsets of the group %s waits for %i ms', (id, ms, isExcused) => {
+  const scene = new Scene()
+  scene.model.apply({ type: 'ProcessReady', node: 1 })
+  scene.store(0).trace(1, { type: 'CoordinatorLoading', partition: STATES })
+  scene.trace(1, { type: 'CoordinatorLoaded', partition: STATES, endOffset: 1 })
+  scene.load()
+  const request = { version: 0, body: { groups: [{ groupId: id, topics: null }] } }
+  const api = apis.describeShareGroupOffsets.key
+  scene.trace(1, { type: 'RequestStarted', api, clientId: null, correlationId: 1, request })
+  scene.pass(ms)
+  expect(scene.violations.slice(0, 1)).toEqual(violation(isExcused, 'has no response'))
 })
