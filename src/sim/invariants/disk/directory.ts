@@ -1,7 +1,7 @@
 import { META_PROPERTIES } from '../../../broker/log/directory/file-names.ts'
 import { decodeUtf8 } from '../../../protocol/utf8.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
-import { partitionsOn, segmentsOn } from '../../facts/log-files.ts'
+import { partitionsOn, segmentsOn, topicIdOn } from '../../facts/log-files.ts'
 import type { Model } from '../../model/model.ts'
 import type { Node, Replica } from '../../model/nodes/node.ts'
 import { checkEach, innerCheck, type Outcome } from '../invariant.ts'
@@ -9,7 +9,7 @@ import { leftoverIn, timeIndexEndProblem } from './derived-files.ts'
 
 export const directoryIdentity = innerCheck<{ ids?: string | undefined }>('S20 a broker owns its directory', {
   statement:
-    'A broker holds the lock of its directory while its logs are open, and never changes the ids in meta.properties. Each log is in a directory with exactly its name, even on a disk that ignores case.',
+    'A broker holds the lock of its directory while its logs are open, and never changes the ids in meta.properties. Each log is in a directory with its topic id and exactly its name, even on a disk that ignores case.',
   source: "KIP-853; KIP-858; Kafka's LogManager.lockLogDirs",
   scope: 'node',
   survivesDamage: true,
@@ -19,6 +19,11 @@ export const directoryIdentity = innerCheck<{ ids?: string | undefined }>('S20 a
     if (names.includes(partition)) return true
     const other = names.find((name) => name.toLowerCase() === partition.toLowerCase())
     return other && `${partition} uses the directory of ${other}`
+  },
+  ReplicaRoleChanged(_, { replica: { name, node, role }, topicId }) {
+    if (role !== 'none' || node.rot.isInDirectoryOf(name) || node.damage.affects(name)) return undefined
+    const stored = topicIdOn(node.disk(), name) ?? topicId
+    return stored === topicId || `${name} of the topic ${topicId} uses the log of the earlier topic ${stored}`
   },
   LogLoaded: (_, { replica }) => replica.node.disk().isLocked || 'a log is loaded from a directory that is not locked',
   LogsClosing: (_, { node }, model) =>

@@ -67,12 +67,14 @@ export const problemsHaveACause = innerCheck<Map<number, number>>('S20 problems 
   statement:
     'A broker halts only after a disk error, a metadata record that it cannot apply, or its registration timeout. It reports a disk problem, the remains of a crash or corrupt data only if there are any.',
   source: 'durability contract; Kafka documentation, initial.broker.registration.timeout.ms',
+  readsFiles: false,
   // When each node that is not ready yet began to start.
   initial: () => new Map(),
   BrokerStarting: (startedUs, { node }, { nowUs }) => void startedUs.set(node, nowUs),
   ProcessReady: (startedUs, { node }) => void startedUs.delete(node),
   ProcessHalted(startedUs, { node: id, message, isDiskError }, model) {
     const node = model.node(id)
+    if (model.isExcused('files with a flipped bit', node.rot.isInFilesOf())) return undefined
     const hasFailed = node.mayBlameDisk() && model.clock.diskFailedUs(id) >= node.previousEndUs
     if (isDiskError) return hasFailed || `${node.name} halts, although its disk works: ${message}`
     const timeoutUs = node.setting('initial.broker.registration.timeout.ms') * 1000
@@ -81,16 +83,19 @@ export const problemsHaveACause = innerCheck<Map<number, number>>('S20 problems 
   },
   ProblemLogged(_, { node: id, cause, partition, offset, message: line }, model) {
     const node = model.node(id)
-    if (isConfirmed(node, cause) || (cause === 'corruption' && followsRot(node, partition))) return true
+    if (isConfirmed(node, cause, partition) || (cause === 'corruption' && followsRot(node, partition))) return true
     if (cause === 'loss' && hasLostRecords(node, partition, offset)) return true
+    if (model.isExcused('files with a flipped bit', cause !== 'corruption' && node.rot.isInFilesOf(partition)))
+      return undefined
     const message = `${node.name} reports a problem that nothing has caused: ${line}`
     return partition === undefined ? message : { message, partition }
   },
 })
 
 /** Corruption is damage, which the model excuses for the partition that it affects. */
-function isConfirmed(node: Node, cause: Diagnosis['cause']): boolean {
+function isConfirmed(node: Node, cause: Diagnosis['cause'], partition: string | undefined): boolean {
   if (cause === 'disk') return node.mayBlameDisk()
+  if (cause === 'corruption' && partition !== undefined) return node.rot.mayHaveDamaged(partition)
   if (node.rot.hasOccurred && (cause === 'corruption' || cause === 'crash')) return true
   if (cause === 'configuration') return node.listsOnlyItself
   // A stop on a full disk leaves the same files as a crash.
@@ -107,7 +112,7 @@ function hasLostRecords({ replicas }: Node, partition = '', offset = -1): boolea
 function followsRot({ replicas }: Node, partition = ''): boolean {
   const replica = replicas.get(partition)
   const hasLed = (other: Pick<Replica, 'epochsLed'>): boolean => other.epochsLed.has(replica!.leaderEpoch)
-  return replica?.log?.replicas.some((other) => hasLed(other) && other.node.rot.reaches(partition)) === true
+  return replica?.log?.replicas.some((other) => hasLed(other) && other.node.rot.mayHaveDamaged(partition)) === true
 }
 
 export const backups = innerCheck('S20 only usable metadata is loaded', {

@@ -39,6 +39,7 @@ export const retention = guarantee('S1 retention deletes what it may', {
     }
     if (node.lastEnd !== 'clean' || offset >= before) return
     if (model.isExcused('an unclean stop on a full disk', wasStopIncomplete)) return
+    if (model.isExcused('files with a flipped bit', node.rot.hidesStartOffsets)) return
     const message = `${name} had log start offset ${before} before a clean shutdown and ${offset} after it`
     return { message, offset }
   },

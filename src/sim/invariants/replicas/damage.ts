@@ -75,9 +75,10 @@ function forgetNode(owed: Map<Replica, unknown>, { node }: AtNode): undefined {
   for (const replica of owed.keys()) if (replica.node.id === node) owed.delete(replica)
 }
 
-/** A damaged replica is repaired by a truncation, once it cannot be elected. */
+/** A damaged replica is repaired by a truncation, once it cannot be elected. Its node may not know yet that it is no longer assigned. */
 export function isBeingRepaired({ node, name, log }: Replica): boolean {
-  return node.rot.reaches(name) && log?.partition !== undefined && isWithdrawn(log.partition, node.id)
+  if (log === undefined || !node.rot.mayHaveDamaged(name)) return false
+  return !log.isAssignedTo(node.id) || isWithdrawn(log.partition!, node.id)
 }
 
 function isReplaceable({ node, log }: Replica): boolean {

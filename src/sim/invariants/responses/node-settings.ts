@@ -81,12 +81,16 @@ export const threadCounts = protocolRule<Expected>('S32 a broker validates its o
     const [resource] = (request.body as IncrementalAlterConfigsRequest).resources
     const { name = '', value, configOperation } = resource?.configs[0] ?? {}
     const isOwn = resource?.resourceType === CONFIG_RESOURCE.broker && resource.resourceName === String(node)
-    if (!isOwn || !THREAD_COUNTS.includes(name) || configOperation !== CONFIG_OPERATION.set) return
+    if (!isOwn || !THREAD_COUNTS.includes(name)) return
+    const isDeletion = configOperation === CONFIG_OPERATION.delete
+    if (!isDeletion && configOperation !== CONFIG_OPERATION.set) return
     const { imageEnd, options } = model.node(node)
     const fits = (state: PastState): boolean => {
       const [own, ofCluster] = [String(node), ''].map((each) => state.configsOf(each, CONFIG_RESOURCE.broker).get(name))
-      const count = Number(own ?? ofCluster ?? options.settings[name] ?? catalogSetting(name)!.default)
-      return Number(value) >= Math.max(1, count >> 1) && Number(value) <= 2 * count
+      const inherited = ofCluster ?? options.settings[name] ?? catalogSetting(name)!.default
+      const from = Number(own ?? inherited)
+      const to = Number(isDeletion ? inherited : value)
+      return to >= Math.max(1, from >> 1) && to <= 2 * from
     }
     const epoch = model.quorum.partOf(node)?.epoch ?? 0
     expected.set(request, () => {

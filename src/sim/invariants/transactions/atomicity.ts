@@ -87,6 +87,14 @@ export const noOrphans = protocolRule('S14 no orphaned transactions', {
   statement:
     'Transactional records are appended only in the epoch of their transaction, after its coordinator has committed that it has their partition, and before its marker. So every open transaction of a partition gets a marker.',
   source: 'KIP-890; KAFKA-14402',
+  BatchAppended(_, { replica, batch: { header } }, { transactions, isDamaged }) {
+    const { name, role, producers } = replica
+    const { producerId, baseOffset: offset } = header
+    if (role !== 'leader' || !header.isTransactional || header.isControl || isDamaged) return undefined
+    if (transactions.ownerOf(producerId) !== undefined || producers.get(producerId)?.openTransaction) return undefined
+    const message = `${name} opens a transaction of ${producerOf(header)}, which no transactional id has`
+    return transactions.maySkipVerification(replica) ? undefined : { message, offset }
+  },
   TransactionalBatchCommitted(_, { log, batch: { header }, placement, excuse }, { lateRequests, isExcused }) {
     const { transactionalId, transaction, marker, state, isUnverified } = placement
     if (marker !== undefined) return undefined

@@ -42,6 +42,12 @@ export class Rot {
     return this.#flips.some((flip) => isAbout(flip, log))
   }
 
+  /** Whether a flip may ever have made a log's records look damaged: one in its directory, or the loss of both copies of its start. */
+  mayHaveDamaged(log: string): boolean {
+    const hasHit = (name: string): boolean => this.#flips.some(({ file }) => file === name)
+    return this.#flips.some(({ directory }) => directory === log) || (hasHit(START_OFFSETS) && hasHit(RECOVERY_POINTS))
+  }
+
   /** Whether a bit has ever flipped in this index of a segment. An entry that it made invalid may have been dropped since. */
   hasHitIndex(log: string, baseOffset: number, index: 'index' | 'timeindex'): boolean {
     return this.#flips.some(({ directory, file }) => {

@@ -196,7 +196,7 @@ export class Transactions {
     const transactionalId = this.#owners.get(header.producerId)
     if (log === undefined || role !== 'leader') return
     if (transactionalId === undefined) {
-      if (this.#maySkipVerification(replica)) this.#unverifiedStrangers.add(`${log.name}/${header.producerId}`)
+      if (this.maySkipVerification(replica)) this.#unverifiedStrangers.add(`${log.name}/${header.producerId}`)
       return
     }
     const producer = producers.get(header.producerId)
@@ -217,7 +217,7 @@ export class Transactions {
     this.#placements.set(placeOf(log, header), { transactionalId, state, transaction, marker, open, isUnverified })
   }
 
-  #maySkipVerification({ node }: Replica): boolean {
+  maySkipVerification({ node }: Replica): boolean {
     return [node.recentImageEnd, Infinity].some(
       (offset) =>
         this.#model.settings.brokerValue(node.id, 'transaction.partition.verification.enable', offset) !== 'true',
@@ -226,7 +226,7 @@ export class Transactions {
 
   /** A verification writes nothing, so a deposed coordinator may confirm a transaction that its successor has ended. */
   #mayBeUnverified(replica: Replica, transactionalId: string, latest: Transaction | undefined): boolean {
-    if (this.#maySkipVerification(replica)) return true
+    if (this.maySkipVerification(replica)) return true
     const { committedUs: decidedUs = Infinity, state } = latest?.decision ?? {}
     // A marker with a higher epoch keeps late records out by itself.
     if (state === undefined || state.producerEpoch !== latest?.producerEpoch) return false

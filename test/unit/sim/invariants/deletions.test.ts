@@ -84,6 +84,14 @@ describe('S1: a deletion of records', () => {
     expect(judge.broken).toEqual(isExcused ? [] : [violation])
   })
 
+  test('may be undone by flipped bits in both checkpoints after a clean shutdown too', () => {
+    deleted(3, 3)
+    for (const file of [STARTS, POINTS]) judge.corrupted(file, 0, true)
+    judge.restart('clean')
+    judge.loaded(6, { startOffset: 0 })
+    expect(judge.broken).toEqual([])
+  })
+
   test.each(['clean', 'process-kill', 'power-loss'] as const)('that was acknowledged is permanent (%s)', (how) => {
     deleted(3, 3)
     judge.flushed(6)

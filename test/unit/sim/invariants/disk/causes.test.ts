@@ -30,6 +30,19 @@ describe('a broker', () => {
     expect(cluster.violations).toEqual([expect.stringContaining('a problem that nothing has caused: before')])
   })
 
+  test.each([
+    [[logName(orders, 0)], 0],
+    [[logName('bills-0', 0)], 1],
+    [['log-start-offset-checkpoint'], 1],
+    [['log-start-offset-checkpoint', 'recovery-point-offset-checkpoint'], 0],
+  ])('reports damage to a log after flips in %s: %i violations', (paths, violations) => {
+    const cluster = new ObservedCluster({ invariants: [problemsHaveACause] })
+    for (const path of paths)
+      cluster.model.apply({ type: 'FileCorrupted', node: 1, path, position: 0, isCovered: true })
+    cluster.trace(1, { type: 'ProblemLogged', cause: 'corruption', partition: orders, message: '' })
+    expect(cluster.violations).toHaveLength(violations)
+  })
+
   test('may blame its disk only if an operation of the same process has failed', () => {
     const cluster = new ObservedCluster({ invariants: [problemsHaveACause] })
     const blame = (message: string) => {

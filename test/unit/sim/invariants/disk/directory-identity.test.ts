@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { topicIdOf } from '../../../../../src/properties/fixtures/metadata-records.ts'
 import { ObservedCluster } from '../../../../../src/properties/fixtures/observed-cluster.ts'
 import { directoryIdentity } from '../../../../../src/sim/invariants/disk/directory.ts'
 
@@ -40,4 +41,15 @@ test('a flipped bit in an id is not blamed on the broker', () => {
   cluster.model.apply({ type: 'FileCorrupted', node: 1, path: 'meta.properties', position: 0 })
   start(cluster, 1, 'node.id=1\ndirectory.id=c\n')
   expect(cluster.violations).toEqual([])
+})
+
+test.each([
+  [1, [expect.stringContaining('uses the log of the earlier topic')]],
+  [2, []],
+])('the second topic of a name takes a role in the directory of topic %i', (stored, violations) => {
+  const cluster = formatted()
+  cluster.filesOf(1).set('orders-0/partition.metadata', Buffer.from(`version: 0\ntopic_id: ${topicIdOf(stored)}\n`))
+  const role = { role: 'follower', leaderEpoch: 0, highWatermark: 0 } as const
+  cluster.trace(1, { type: 'ReplicaRoleChanged', partition: 'orders-0', topicId: topicIdOf(2), ...role })
+  expect(cluster.violations).toEqual(violations)
 })

@@ -167,6 +167,17 @@ describeCases(followersKeepUp, create, [
   ],
 ])
 
+test.each([
+  [`${partition}/0.log`, []],
+  ['log-start-offset-checkpoint', [expect.stringContaining('has the same batch')]],
+])('a follower with a flip in %s begins a repair, and does not know that its topic is deleted', (path, messages) => {
+  const cluster = create(noNeedlessTruncation)
+  cluster.model.apply({ type: 'FileCorrupted', node: 2, path, position: 0, isCovered: true })
+  cluster.commitMetadata({ type: 'RemoveTopicRecord', version: 0, topicId })
+  cluster.trace(2, { type: 'LogTruncated', partition, endOffset: 1 })
+  expect(cluster.messages).toEqual(messages)
+})
+
 describeCases(noNeedlessTruncation, create, [
   [
     'a follower removes what its leader lacks',

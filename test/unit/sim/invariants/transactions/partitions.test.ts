@@ -179,6 +179,12 @@ describe('orphans', () => {
     )
   })
 
+  test('records of a producer without a transactional id get in only without verification', () => {
+    const ofStranger = batch({ at: 0, producer: 1_000_007, isTransactional: true })
+    expect(opened().append('orders-0', ofStranger).violation).toContain('which no transactional id has')
+    expect(opened(unverified).append('orders-0', ofStranger).violation).toBeUndefined()
+  })
+
   test('only an unverified transaction that is still open may hang, and only from its first offset on', () => {
     const hangsAt = ({ cluster: { model } }: TransactionScene) =>
       [0, 1, 2, 3].filter((offset) => model.transactions.mayHangAt(model.logOf('orders', 0), offset))
