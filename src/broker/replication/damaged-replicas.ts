@@ -4,8 +4,8 @@
  *     damaged ─▶ withdrawn ─▶ truncated at the damage ─▶ caught up ─▶ in service
  *
  * To withdraw a replica, the broker assigns it to Kafka's directory for lost replicas (KIP-858). The controller then removes it from
- * the ISR and from the eligible leaders, and never elects it. The mark is in the metadata, so a crash during the repair forgets
- * nothing, and each step follows from the image and the log.
+ * the ISR and from the eligible leaders, and never elects it. The mark is in the metadata and the damage is noted beside the
+ * recovery points, so a crash during the repair forgets nothing, and each step follows from the image and the log.
  *
  * The truncated records are kept until their copies are flushed, and fill in where the leader is damaged too (`kept-batches.ts`).
  *

@@ -310,7 +310,12 @@ export class ReplicaLifecycle {
     this.#table.add(partition)
     this.#traceConfig(log)
     this.#options.damaged.look(partition)
-    log.damage.onFound(() => this.#options.damaged.look(partition))
+    log.damage.onFound(() => {
+      const { damaged, directory } = this.#options
+      damaged.look(partition)
+      // The next start would otherwise trust the segment, and put the replica back into service.
+      if (this.#isRunning) directory.checkpoint((error) => error && directory.haltUnlessFull(error))
+    })
     log.onFlushed(() => {
       partition.flushed()
       this.#options.stepEnded()

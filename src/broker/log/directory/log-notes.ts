@@ -11,6 +11,7 @@
  * #flushed#orders 0 4700        the flushed batches end here, if a truncation has left the recovery point inside a gap
  * #restart#orders 0 4711        the log is being emptied, to begin again at this offset
  * #aborted.4000#orders 0 77123  the digest of the transaction index of segment 4000
+ * #damaged.4000#orders 0 4020   segment 4000 is known to be damaged at offset 4020, so a start reads all of it
  * ```
  *
  * The note of adjacent segments stays true until the next checkpoint. The cleaner keeps the last batch of each segment that it writes,
@@ -33,6 +34,8 @@ export interface LogNotes {
   readonly restartOffset: number | undefined
   /** By the base offsets of the segments that begin below the recovery point and have aborted transactions. */
   readonly abortedDigests: ReadonlyMap<number, number>
+  /** The base offsets of the segments with known damage. */
+  readonly damaged: ReadonlySet<number>
 }
 
 const NOTE = /^#([^#]+)#(.+)$/
@@ -58,7 +61,8 @@ export function* noteEntries(log: PartitionLog, isStopping: boolean): Generator<
     if (from < certainEnd) yield [`#adjacent.${from}#${directory}`, certainEnd]
     if (certainEnd < recoveryPoint) yield [`#flushed#${directory}`, certainEnd]
   }
-  for (const { baseOffset, transactions } of segments) {
+  for (const { baseOffset, transactions, damage } of segments) {
+    if (damage.length > 0) yield [`#damaged.${baseOffset}#${directory}`, damage[0]!.header.baseOffset]
     const { digest } = transactions
     if (digest > 0 && baseOffset < recoveryPoint) yield [`#aborted.${baseOffset}#${directory}`, digest]
   }
@@ -81,6 +85,7 @@ export function parseNotes(entries: ReadonlyMap<string, number>): LogNotes {
     flushedEnd: values.get('flushed'),
     restartOffset: values.get('restart'),
     abortedDigests: new Map(byOffset('aborted.')),
+    damaged: new Set(byOffset('damaged.').map(([baseOffset]) => baseOffset)),
   }
 }
 

@@ -269,7 +269,7 @@ class LogLoader {
       world,
       rules,
       segment,
-      hasIndexes,
+      isTailEnough: hasIndexes && notes?.damaged.has(segment.baseOffset) !== true,
       nextBase: next,
       mayFollowGap: ({ lastOffset }, gapFrom) => lastOffset < knownEnd || knownEnd <= gapFrom,
       beforeChange: () => this.#rebuild.begin(),

@@ -73,8 +73,8 @@ async function indexesToCheck(world: World, segment: Segment): ReturnType<typeof
 }
 
 export interface TrustedLoad extends SegmentLoad {
-  /** Whether it had both its offset index and its time index. Neither can be trusted without the other. */
-  readonly hasIndexes: boolean
+  /** False if it is known to be damaged, or lacks its offset index or its time index. Neither can be trusted without the other. */
+  readonly isTailEnough: boolean
   /** Called before an index is extended or overwritten. */
   readonly beforeChange: () => Promise<void>
 }
@@ -93,7 +93,7 @@ export interface TrustedSegment {
 /** Loads a segment that a clean shutdown or a flush has made durable. */
 export async function trustSegment(load: TrustedLoad): Promise<TrustedSegment> {
   const { segment } = load
-  const areValid = load.hasIndexes && (await readIndexes(load))
+  const areValid = load.isTailEnough && (await readIndexes(load))
   const tailFrom = segment.offsets.lastValue ?? 0
   const lastTimeOffset = segment.times.lastValue ?? -1
   let tail = areValid ? await walkTail(load, tailFrom, false) : undefined

@@ -96,6 +96,22 @@ describe.each(['2', '1'])('with min.insync.replicas=%s, a replica that was the l
   })
 })
 
+it('a replica that is killed before its repair remembers the damage that a read has found in a flushed segment', async () => {
+  const { cluster, diskOf, stateAt, stopAll, fetchAt, bytesOf, whole } = await withRecords()
+  await stopAll()
+  await cluster.restart(...cluster.ids)
+  await cluster.until('all are in sync', () => cluster.ids.every((id) => stateAt(id).isr.length === 3))
+  const { leader } = stateAt(1)
+  diskOf(leader).rot(logFile(0), BATCH_BYTES + 100, 0)
+  await fetchAt(leader, 1)
+  await cluster.until('it is withdrawn', () => stateAt(leader).directories.includes(LOST_DIRECTORY))
+  cluster.end(leader, 'kill')
+  expect(bytesOf(leader)).toHaveLength(whole.length)
+  await cluster.restart(leader)
+  await cluster.until('it is in sync again', () => stateAt(leader).isr.includes(leader))
+  expect(bytesOf(leader)).toBe(whole)
+})
+
 it('a replica that led last takes nothing from the others if all were killed', async () => {
   for (const damaged of [1, 2, 3]) {
     const { cluster, diskOf, stateAt } = await withRecords()
