@@ -1,14 +1,15 @@
 /**
  * Registers this node's controller, with its listeners and features, at the active controller, which may be this node.
  *
- * States: unknown → asking (request in flight) → asked (accepted) → known (visible in the image). If the image later
- * shows another incarnation under this id, the controller registers again. A single node without a controller listener
- * does not register. Source: KIP-919, Kafka's `ControllerRegistrationManager`.
+ * Only the image counts. A response may come when the registration has already been removed, and a snapshot may skip both records.
+ * So the controller registers again whenever the image shows no such incarnation for long. A single node without a controller
+ * listener does not register. Source: KIP-919, Kafka's `ControllerRegistrationManager`.
  */
 
 import { apis } from '../../protocol/apis.ts'
 import { errorCode, errorName } from '../../protocol/errors.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
+import type { Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { NodeListener } from '../config/node-listeners.ts'
@@ -33,12 +34,15 @@ export interface ControllerRegistrationOptions {
 /** The timeout of one request. The channel follows leader changes within it. */
 const REQUEST_MS = 10_000
 const RETRY_US = 200_000
+/** How long an accepted registration may take to reach the image. */
+const PUBLICATION_US = 10_000_000
 
 export class ControllerRegistration {
   readonly #options: ControllerRegistrationOptions
   /** Distinguishes this process from earlier ones with the same id. */
   readonly #incarnationId: Uuid
-  #state: 'unknown' | 'asking' | 'asked' = 'unknown'
+  #isAsking = false
+  #timer: Timer | undefined
   #isStopped = false
 
   constructor(options: ControllerRegistrationOptions) {
@@ -57,19 +61,22 @@ export class ControllerRegistration {
   /** Stops sending requests. */
   stop(): void {
     this.#isStopped = true
+    this.#timer?.cancel()
   }
 
-  /** Registers unless the image already shows this incarnation, whatever earlier responses said. */
-  #ensureRegistered(): void {
+  get #isDue(): boolean {
     const { image, nodeId } = this.#options
-    const isKnown = image.controller(nodeId)?.incarnationId === this.#incarnationId
-    if (isKnown || this.#state === 'asking' || this.#isStopped) return
-    this.#register()
+    return image.controller(nodeId)?.incarnationId !== this.#incarnationId && !this.#isAsking && !this.#isStopped
+  }
+
+  #ensureRegistered(): void {
+    this.#timer?.cancel()
+    if (this.#isDue) this.#register()
   }
 
   #register(): void {
     const { channel, nodeId, listeners, observer, settings, world } = this.#options
-    this.#state = 'asking'
+    this.#isAsking = true
     const body = {
       controllerId: nodeId,
       incarnationId: this.#incarnationId,
@@ -79,16 +86,13 @@ export class ControllerRegistration {
     }
     const timeoutMs = Math.min(REQUEST_MS, settings.value('internal.request.timeout.ms'))
     channel.request(apis.controllerRegistration, body, timeoutMs, (response) => {
-      if (response?.errorCode === errorCode.NONE) {
-        this.#state = 'asked'
-        if (observer.watching) observer.tell({ type: 'ControllerRegistered', controllerId: nodeId })
-        return
-      }
-      this.#state = 'unknown'
-      if (response !== undefined) {
+      this.#isAsking = false
+      const isAccepted = response?.errorCode === errorCode.NONE
+      if (isAccepted && observer.watching) observer.tell({ type: 'ControllerRegistered', controllerId: nodeId })
+      if (!isAccepted && response !== undefined)
         observer.warn(`the active controller refuses controller ${nodeId}: ${errorName(response.errorCode)}`)
-      }
-      world.clock.setTimer(RETRY_US, () => this.#ensureRegistered())
+      if (this.#isDue)
+        this.#timer = world.clock.setTimer(isAccepted ? PUBLICATION_US : RETRY_US, () => this.#ensureRegistered())
     })
   }
 }

@@ -79,6 +79,18 @@ describe('a controller that starts', () => {
     expect(asked).toHaveLength(3)
   })
 
+  it.each([
+    ['is replaced before the response comes', true],
+    ['never shows in the image, because a snapshot has skipped it', false],
+  ])('registers again if its accepted registration %s', async (_, isShown) => {
+    const { machine, asked, answers, commit } = registering()
+    if (isShown) for (const id of [asked[0]!.incarnationId, topicIdOf(9)]) commit(id)
+    answers[0]!(errorCode.NONE)
+    expect(asked).toHaveLength(1)
+    await machine.runAll()
+    expect(asked).toHaveLength(2)
+  })
+
   it('registers again if another process of its id took its place', async () => {
     const { machine, registration, asked, answers, commit } = registering()
     answers[0]!(errorCode.NONE)
