@@ -27,10 +27,14 @@ import type { PartitionLog } from '../nodes/node.ts'
 
 type Needs = Pick<Cluster, 'metadata' | 'topicNames' | 'node' | 'nodes' | 'logs' | 'isDamaged' | 'isOfDesign'>
 
-interface Crash {
+/** What a node was at a crash. */
+interface Identity {
   readonly brokerEpoch: number
   /** The node's processes until the crash. One of their registrations may still be committed, which does not count. */
   readonly incarnationIds: readonly Uuid[]
+}
+
+interface Crash extends Identity {
   readonly isVictim: boolean
   /** Whether it is a victim of more than rot. */
   readonly hasLoss: boolean
@@ -42,6 +46,8 @@ export class LossWindows {
   readonly #model: Needs
   readonly #isBeyondContract: boolean
   readonly #windows = new Map<PartitionLog, Map<number, Crash>>()
+  /** The last crash of each node, also if it has opened no window, because its partitions had no records yet. */
+  readonly #lastCrashes = new Map<number, Identity>()
   readonly #incarnationIds = new Map<number, readonly Uuid[]>()
 
   constructor(model: Needs, bus: FactBus, isBeyondContract: boolean) {
@@ -110,6 +116,7 @@ export class LossWindows {
     this.#close()
     const brokerEpoch = this.#model.metadata.brokers.get(node)?.brokerEpoch ?? -1
     const incarnationIds = this.#incarnationIds.get(node) ?? []
+    if (isRotten === undefined) this.#lastCrashes.set(node, { brokerEpoch, incarnationIds })
     for (const log of this.#model.logs.values()) {
       if (!log.isAssignedTo(node) || !isAtRisk(log) || isRotten?.(log) === false) continue
       const window = this.#windows.get(log) ?? new Map<number, Crash>()
@@ -194,10 +201,14 @@ export class LossWindows {
   #hasCandidate(log: PartitionLog, crashed: ReadonlySet<number>): boolean {
     if (this.#model.isOfDesign) return crashed.size < log.minInSync
     const { isr, elr } = log.partition!
-    return [...isr, ...elr].some((node) => !crashed.has(node) && isComplete(log, node))
+    const staysEligible = (node: number): boolean => {
+      const last = this.#lastCrashes.get(node)
+      return !crashed.has(node) && (last === undefined || this.#hasRegisteredAgain(node, last))
+    }
+    return [...isr, ...elr].some((node) => staysEligible(node) && isComplete(log, node))
   }
 
-  #hasRegisteredAgain(node: number, { brokerEpoch, incarnationIds }: Crash): boolean {
+  #hasRegisteredAgain(node: number, { brokerEpoch, incarnationIds }: Identity): boolean {
     const registered = this.#model.metadata.brokers.get(node)
     if (registered === undefined || incarnationIds.includes(registered.incarnationId)) return false
     return brokerEpoch !== registered.brokerEpoch

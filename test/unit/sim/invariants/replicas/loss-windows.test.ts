@@ -33,6 +33,20 @@ describe('the power of a broker', () => {
     expect(judge.model.lossWindows.allows([2, 3], 'power')).toBe(false)
   })
 
+  test('must not fail if the others crashed while the log was empty, and the controller has yet to notice that', () => {
+    const judge = new ReplicasJudge()
+    judge.register([1, 1], [2, 2], [3, 3])
+    judge.leads(1, 0)
+    for (const node of [2, 3]) {
+      judge.follows(node, 0)
+      judge.crash(node, 'process-kill')
+    }
+    judge.append([1], { at: 0 })
+    expect(judge.model.lossWindows.allows([1], 'disk')).toBe(false)
+    judge.register([2, 4])
+    expect(judge.model.lossWindows.allows([1], 'disk')).toBe(true)
+  })
+
   test('must not fail without eligible leader replicas, unless there is only one replica', () => {
     const judge = replicated()
     expect(judge.model.lossWindows.allows([1], 'power')).toBe(false)
