@@ -78,7 +78,7 @@ export const heartbeatResponses = protocolRule('S21 heartbeats get their due', {
     'A broker is unfenced as soon as it asks and has applied its registration. It may stop as soon as all active brokers know that it leads nothing, and not before.',
   source: 'KIP-631',
   ControllerResponded: ofResponses({
-    BrokerRegistration: (fact) => byController(fact, epochProblem(fact)),
+    BrokerRegistration: (fact, { nowUs }) => byController(fact, epochProblem(fact, nowUs)),
     BrokerHeartbeat(fact) {
       if (fact.response.errorCode !== errorCode.NONE) return undefined
       const problem = fencingProblem(fact) || shutdownProblem(fact) || vacancyProblem(fact)
@@ -87,7 +87,10 @@ export const heartbeatResponses = protocolRule('S21 heartbeats get their due', {
   }),
 })
 
-function epochProblem({ term, request, response, states, committed }: Responded<'BrokerRegistration'>): Finding {
+function epochProblem(
+  { term, request, response, states, committed }: Responded<'BrokerRegistration'>,
+  nowUs: number,
+): Finding {
   const { brokerId: id, incarnationId } = request.body
   const { errorCode: code, brokerEpoch } = response
   if (code === errorCode.NONE) {
@@ -97,10 +100,11 @@ function epochProblem({ term, request, response, states, committed }: Responded<
   }
   if (code !== errorCode.DUPLICATE_BROKER_REGISTRATION) return undefined
   const { metadataOffset = -1, contactUs = 0 } = request.sessions.get(id) ?? {}
-  // A heartbeat that had to wait renews its session only when it is handled.
-  const waits = term.history.at(metadataOffset) !== states.at(-1)
   const isCalling = term.heartbeats(states.at(-1)!, id).length > 0
-  const isAlive = isCalling || (metadataOffset >= 0 && (waits || !term.node.hasHadTime(contactUs, term.sessionUs)))
+  const renewedUs = Math.max(contactUs, term.answeredUs.get(id) ?? 0)
+  // The refusal may have been decided when the request arrived.
+  const hadExpired = term.node.hasHadTime(renewedUs, term.sessionUs + nowUs - request.arrivedUs)
+  const isAlive = isCalling || (metadataOffset >= 0 && !hadExpired)
   const isOther = states.some(({ brokers }) => brokers.has(id) && brokers.get(id)?.incarnationId !== incarnationId)
   return !(isAlive && isOther) && `refuses broker ${id} as a duplicate, but no other process has a session`
 }

@@ -61,6 +61,8 @@ export class TermState {
   /** The last offset of the snapshot that the node has loaded, or −1. The controller assigns this offset to all its records. */
   readonly snapshotOffset: number
   readonly sessions = new Map<number, Session>()
+  /** When each broker's last heartbeat got its response. Its session may last from then on. */
+  readonly answeredUs = new Map<number, number>()
   readonly #model: Needs
   readonly #pending = new Map<unknown, ControllerRequest>()
   /** When each unanswered request arrived, including those of tenants, which the rest of the model does not see. */
@@ -174,6 +176,7 @@ export class TermState {
     this.#work.delete(body)
     if (api !== apis.brokerHeartbeat.key || request === undefined) return request
     const session = this.sessions.get(brokerId)
+    if (session?.brokerEpoch === brokerEpoch) this.answeredUs.set(brokerId, this.#model.nowUs)
     if (code !== errorCode.NONE || session?.brokerEpoch !== brokerEpoch) return request
     if (shouldShutDown) {
       if (session.isUncertain) this.sessions.set(brokerId, { ...session, shutdownOffset: -1 })

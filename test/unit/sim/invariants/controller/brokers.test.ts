@@ -168,6 +168,14 @@ describeCases(brokerChanges, create, [
   ],
 ])
 
+function refuseAfterSlowHeartbeat(cluster: ClusterScript, silentMs: number): void {
+  const respond = cluster.heartbeat(3)
+  cluster.pass(2 * SESSION_MS)
+  respond({})
+  cluster.pass(silentMs)
+  cluster.ask(apis.brokerRegistration, newProcess)({ errorCode: errorCode.DUPLICATE_BROKER_REGISTRATION })
+}
+
 describeCases(heartbeatResponses, create, [
   ['a broker may stop when the others know its successors', (it) => shutDown(it, 8, true), null],
   ['a broker does not stop before the others know', (it) => shutDown(it, 7, true), 'broker 2 has not applied offset 8'],
@@ -187,6 +195,12 @@ describeCases(heartbeatResponses, create, [
     (it) => {
       it.ask(apis.brokerRegistration, newProcess)({ errorCode: errorCode.DUPLICATE_BROKER_REGISTRATION })
     },
+    'no other process has a session',
+  ],
+  ['a session lasts from the response to a heartbeat', (it) => refuseAfterSlowHeartbeat(it, 100), null],
+  [
+    'but no longer than its timeout',
+    (it) => refuseAfterSlowHeartbeat(it, 2 * SESSION_MS),
     'no other process has a session',
   ],
   [
