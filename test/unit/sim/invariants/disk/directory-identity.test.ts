@@ -43,6 +43,21 @@ test('a flipped bit in an id is not blamed on the broker', () => {
   expect(cluster.violations).toEqual([])
 })
 
+test('an id that was replaced after a flip counts from then on', () => {
+  const cluster = formatted()
+  cluster.model.apply({ type: 'FileCorrupted', node: 1, path: 'meta.properties', position: 23, isCovered: true })
+  const restart = (id: string): void => {
+    cluster.filesOf(1).set('meta.properties', Buffer.from(`node.id=1\ndirectory.id=${id}\n`))
+    cluster.trace(1, { type: 'BrokerStarting', clean: true })
+    cluster.trace(1, { type: 'BrokerReady', partitions: 0 })
+    cluster.model.apply({ type: 'ProcessReady', node: 1 })
+  }
+  for (const id of ['c', 'c']) restart(id)
+  expect(cluster.violations).toEqual([])
+  restart('d')
+  expect(cluster.violations).toEqual([expect.stringContaining('now has directory.id=d')])
+})
+
 test.each([
   [1, [expect.stringContaining('uses the log of the earlier topic')]],
   [2, []],
