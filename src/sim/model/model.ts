@@ -254,6 +254,7 @@ export class ModelState implements Cluster {
   applyTrace(node: number, event: BrokerEvent): void {
     if (this.#sessions !== undefined && 'clientId' in event && isTenant(event.clientId)) {
       if (event.type === 'ControllerRequestStarted') this.controllers.termAt(node)?.noteWork(event.request)
+      if ('api' in event && event.api === apis.shareFetch.key) this.queues.leaderAt(node).applyTenantEvent(event)
       if (event.type !== 'SessionExpired') return
     }
     const fact: TraceFact = { node, ...event }

@@ -211,7 +211,7 @@ export class Queues {
   #endSession({ node, group, member }: FactOf<'ShareSessionEnded'>): void {
     const leader = this.leaderAt(node)
     const session = leader.sessionOf(group, member)
-    if (session === undefined) return
+    if (session === undefined) return leader.tenantSessions.applyEnd(group, member)
     const isAsked = [...leader.calls.values()].some((call) => call.session === session && closesSession(call))
     session.end = isAsked ? 'closed' : 'disconnected'
     leader.sessions.delete(session)

@@ -1,7 +1,7 @@
 /** The share sessions and loaded share partitions of one process, and what each request must do with them. Source: KIP-932. */
 
 import type { SharePartitionKey } from '../../../broker/coordinator/share-state-client.ts'
-import type { TracedRequest } from '../../../broker/observe/events.ts'
+import type { BrokerEvent, TracedRequest } from '../../../broker/observe/events.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { ShareFetchRequest } from '../../../protocol/messages/78-share-fetch.ts'
@@ -22,10 +22,12 @@ import {
   type ShareSession,
 } from './share-call.ts'
 import { partitionsIn } from './state-coordinators.ts'
+import { TenantSessions } from './tenant-sessions.ts'
 
 export class ShareLeader {
   readonly node: Node
   readonly sessions = new Set<ShareSession>()
+  readonly tenantSessions = new TenantSessions()
   readonly loaded = new Map<Queue, LoadedQueue>()
   readonly calls = new Map<TracedRequest, ShareCall>()
   readonly #model: Cluster
@@ -82,6 +84,14 @@ export class ShareLeader {
     return call
   }
 
+  applyTenantEvent(event: BrokerEvent): void {
+    this.tenantSessions.apply(event, () => this.#hasRoom)
+  }
+
+  get #hasRoom(): boolean {
+    return this.sessions.size + this.tenantSessions.size < this.node.setting('group.share.max.share.sessions')
+  }
+
   get #catalog() {
     return this.#model.catalogs.at(this.node.imageEnd)
   }
@@ -91,9 +101,7 @@ export class ShareLeader {
     const known = this.sessionOf(groupId, memberId)
     if (epoch === SHARE_SESSION_EPOCH.open && call.fetch !== undefined) {
       if (known !== undefined) this.sessions.delete(Object.assign(known, { end: 'replaced' }))
-      call.errors = codesIf({
-        SHARE_SESSION_LIMIT_REACHED: this.sessions.size >= this.node.setting('group.share.max.share.sessions'),
-      })
+      call.errors = codesIf({ SHARE_SESSION_LIMIT_REACHED: !this.#hasRoom })
       if (call.errors.length > 0) return
       call.session = { group: groupId!, member: memberId!, epoch: 1, targets: new Map(), subscribedUs: 0 }
       return void this.sessions.add(call.session)

@@ -28,10 +28,7 @@ export function drawQueueSettings(choose: Chooser, draft: Draft): Settings {
     // A batch of this size holds only a few ranges of offsets, so states are written in parts.
     ...sometimes(choose.within('small-batches'), 3, { 'share.coordinator.state.topic.segment.bytes': [260, 500] }),
     ...sometimes(choose.within('size'), 4, { 'group.share.max.size': [3, 4] }),
-    // The model does not see the sessions of tenants.
-    ...(draft.features?.security === 'none' &&
-      !draft.features.quotas &&
-      sometimes(choose.within('sessions'), 6, { 'group.share.max.share.sessions': [5] })),
+    ...sometimes(choose.within('sessions'), 6, { 'group.share.max.share.sessions': [5] }),
     ...sometimes(choose, 2, {
       'internal.coordinator.load.bytes': [300, 2000],
       'internal.coordinator.slice.records': [1, 5, 50],
