@@ -265,11 +265,12 @@ class LogLoader {
     // The last segment is trusted only after a clean shutdown, which checkpoints the log end as the recovery point.
     const knownEnd = next ?? (this.#isCompacted && notes === undefined ? -1 : recoveryPoint)
     const hasIndexes = this.#files.isIndexed(segment.baseOffset)
+    const wasDamaged = notes?.damaged.has(segment.baseOffset) === true
     const { position, last, isReindexed, isRebuilt } = await trustSegment({
       world,
       rules,
       segment,
-      isTailEnough: hasIndexes && notes?.damaged.has(segment.baseOffset) !== true,
+      isTailEnough: hasIndexes && !wasDamaged,
       nextBase: next,
       mayFollowGap: ({ lastOffset }, gapFrom) => lastOffset < knownEnd || knownEnd <= gapFrom,
       beforeChange: () => this.#rebuild.begin(),
@@ -279,7 +280,7 @@ class LogLoader {
     if (isReindexed) this.#changed.add(segment)
     const isWrong = await this.#transactions.trust(segment, this.#lost.trueEndOf(segment, position, next))
     // Damage and a truncation have lines of their own.
-    const isIntact = position === segment.bytes && segment.damage.length === 0
+    const isIntact = position === segment.bytes && segment.damage.length === 0 && !wasDamaged
     if (isIntact && (isRebuilt || !hasIndexes || isWrong)) {
       const message = `${directory}: rebuilding a missing or invalid index of segment ${segment.baseOffset}`
       observer.warn(message, { cause: 'crash', partition: directory })

@@ -88,6 +88,22 @@ describe('after a clean stop', () => {
     }
   })
 
+  it.each(Object.entries(losses))(
+    'a segment that is %s is reported again by the next start, as damage only',
+    async (_how, change) => {
+      const { files, paths } = await written('a clean stop')
+      for (const path of paths.filter((each) => each.endsWith('.log'))) {
+        const first = await loaded(changed(files, path, change))
+        const contents = await contentsOf(first.machine, first.log)
+        await first.machine.run(first.directory.stop(1))
+        const { machine, log, lines } = await loaded(filesOf(first.machine))
+        expect(log.damage.from, path).toBe(first.log.damage.from)
+        expect(lines, path).not.toContainEqual(expect.stringContaining('rebuilding'))
+        expect(await contentsOf(machine, log), path).toEqual(contents)
+      }
+    },
+  )
+
   it.each(Object.entries(losses))('any other file that is %s costs nothing', async (_how, change) => {
     const { expected, files, paths } = await written('a clean stop')
     for (const path of paths.filter((each) => !/\.log$|partition\.metadata$/.test(each))) {
