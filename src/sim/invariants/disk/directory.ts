@@ -31,7 +31,8 @@ export const directoryIdentity = innerCheck<{ ids?: string | undefined }>('S20 a
   BrokerReady(first, fact, model) {
     const node = model.node(fact.node)
     // The file has no checksum, so the broker cannot notice a flipped bit in an id. It replaces a directory id that is invalid.
-    if (node.damage.affects('') || node.rot.isInDirectoryOf('')) return void Object.assign(first, { ids: undefined })
+    if (node.damage.affects('') || node.rot.isInFile(META_PROPERTIES))
+      return void Object.assign(first, { ids: undefined })
     const ids = node.disk().decoded('', META_PROPERTIES, idsIn)
     first.ids ??= ids
     if (first.ids === undefined) return undefined

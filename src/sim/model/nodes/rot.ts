@@ -66,6 +66,11 @@ export class Rot {
     return this.#flips.some((flip) => flip.directory === log && this.#isInFiles(flip, log))
   }
 
+  /** Like `isInFilesOf`, for one file at the top of the log directory. */
+  isInFile(name: string): boolean {
+    return this.#flips.some((flip) => flip.file === name && this.#isInFiles(flip, ''))
+  }
+
   /** Whether a file in a log's directory still has a flipped bit. */
   isUnrepairedIn(log: string): boolean {
     return this.#flips.some((flip) => flip.directory === log && this.#isOnDisk(flip))
