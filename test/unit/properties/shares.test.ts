@@ -32,3 +32,5 @@ testRound(
   deliveries,
   176_786_034,
 )
+
+testRound('a fetch may wait while only a gap in the offsets lies before an open transaction', deliveries, 38_664_684)

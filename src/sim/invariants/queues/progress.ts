@@ -137,8 +137,7 @@ function problemOfIdleFetch(loaded: LoadedQueue, call: ShareCall, fromUs: number
   const { readyUs, nextOffset } = loaded
   if (readyUs === undefined || nextOffset === undefined) return false
   if (!hasHadTimeToAsk(loaded, Math.max(fromUs, readyUs), model)) return false
-  const hasBatch = loaded.batchesFrom(nextOffset).some(({ header }) => header.baseOffset < loaded.readableEnd)
-  return hasBatch && `${nameOf(call)} still waits, although offset ${nextOffset} is available`
+  return loaded.hasReadableBatch && `${nameOf(call)} still waits, although offset ${nextOffset} is available`
 }
 
 function outcomeOfLoad(node: Node, queue: Queue, { queues: { coordinators } }: Model): Outcome {

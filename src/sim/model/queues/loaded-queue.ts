@@ -148,6 +148,12 @@ export class LoadedQueue {
     return hasRoom && offset < this.readableEnd ? offset : undefined
   }
 
+  /** Whether a fetch would find a batch, and not only a gap in the offsets. */
+  get hasReadableBatch(): boolean {
+    const { nextOffset, readableEnd } = this
+    return nextOffset !== undefined && (this.batchesFrom(nextOffset)[0]?.header.baseOffset ?? Infinity) < readableEnd
+  }
+
   /** The batches of the leader's log from the one that holds the offset, without those that compaction has removed. */
   batchesFrom(offset: number): readonly Batch[] {
     return this.replica.mayBeCompacted ? this.replica.batchesOnDisk(offset) : this.replica.batchesFrom(offset)
@@ -188,7 +194,8 @@ export class LoadedQueue {
   }
 
   noteReadiness(): void {
-    this.readyUs = this.nextOffset === undefined ? undefined : (this.readyUs ?? this.#model.nowUs)
+    if (this.nextOffset === undefined) this.readyUs = undefined
+    else this.readyUs ??= this.hasReadableBatch ? this.#model.nowUs : undefined
   }
 }
 
