@@ -220,7 +220,14 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
     ],
   },
   'false-alarms/heartbeat-handled-after-its-broker-stopped': {
-    patches: [{ file: 'sim/invariants/controller/progress.ts', replace: 'term.heartbeats(state, id).length', by: '0' }],
+    patches: [
+      { file: 'sim/invariants/controller/progress.ts', replace: 'term.heartbeats(state, id).length', by: '0' },
+      {
+        file: 'sim/invariants/controller/progress.ts',
+        replace: 'term.answeredUs.get(id)',
+        by: 'term.sessions.get(id)?.contactUs',
+      },
+    ],
   },
   'false-alarms/inspected-while-a-truncation-saves-records': {
     patches: [{ file: 'sim/model/nodes/inspections.ts', replace: 'replica.awaitsCut', by: 'false' }],

@@ -1,7 +1,7 @@
 import { property as adminRequests } from '../../../src/properties/controller/admin-requests.property.ts'
 import { property as controllerLimits } from '../../../src/properties/controller/controller-limits.property.ts'
 import { property as partitionLeaders } from '../../../src/properties/controller/partition-leaders.property.ts'
-import { testProperty } from './in-vitest.ts'
+import { testProperty, testRound } from './in-vitest.ts'
 
 testProperty(partitionLeaders, [
   'kip-966-the-last-replica-standing',
@@ -22,3 +22,5 @@ testProperty(adminRequests, [
   'kip-868-goes-on-in-a-transaction-of-another',
 ])
 testProperty(controllerLimits)
+
+testRound('a broker is not silent while its heartbeat waits for a commit', partitionLeaders, 925_967_712)

@@ -49,8 +49,9 @@ function* dutiesOf(term: Term): Generator<readonly [subject: string, withinMs: n
   const { latest: state, current } = term.history
   // A controller waits for the commit of one fencing before the next.
   for (const [id, { isFenced, brokerEpoch }] of state.endOffset > node.deliveredEnd ? [] : state.brokers) {
-    // A heartbeat that has waited behind other work renews the session once more when it is handled.
-    const subject = `broker ${id}/${brokerEpoch}/${term.sessions.get(id)?.contactUs}/${term.heartbeats(state, id).length}`
+    // A session lasts while a heartbeat waits, and from its response on.
+    if (term.heartbeats(state, id).length > 0) continue
+    const subject = `broker ${id}/${brokerEpoch}/${term.answeredUs.get(id)}`
     if (!isFenced) yield [subject, term.sessionUs / 1000, `has not fenced the silent broker ${id}`]
   }
   const balances = node.isEnabled('auto.leader.rebalance.enable')
